@@ -207,10 +207,19 @@ func (u *EtcdUser) Username() string {
 	return "quorate-" + u.Name[:min(len(u.Name), maxName)] + "-" + string(u.UID)
 }
 
-var managedUsername = regexp.MustCompile(`^quorate-[-.a-z0-9]{1,19}-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
+var managedUsername = regexp.MustCompile(`^quorate-([-.a-z0-9]{1,19})-[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 
 // IsManagedUsername reports whether the name of a user or role in etcd has the form of EtcdUser.Username.
 func IsManagedUsername(name string) bool { return managedUsername.MatchString(name) }
+
+// EtcdUserName returns the name of the EtcdUser whose Username is given, as far as that includes it: the first 19 characters. It returns "" for
+// other users of etcd.
+func EtcdUserName(username string) string {
+	if match := managedUsername.FindStringSubmatch(username); match != nil {
+		return match[1]
+	}
+	return ""
+}
 
 // SecretName returns the name of the Secret with the user's credentials.
 func (u *EtcdUser) SecretName() string { return UserSecretName(u.Spec.ClusterName, u.Name) }

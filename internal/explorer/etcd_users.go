@@ -111,10 +111,7 @@ func (c *call) sendUsers(names []string) error {
 
 func newAuthUser(name string, user keyspace.User) *AuthUser {
 	result := &AuthUser{Name: encodeName(name), Admin: user.Admin, Incomplete: user.Incomplete, Limits: UserLimits(etcd.LimitsOf(user.Roles))}
-	if v1alpha1.IsManagedUsername(name) { // The name needs no access to Kubernetes, and is also in a snapshot.
-		const uidLength = 36
-		result.EtcdUser = name[len("quorate-") : len(name)-uidLength-1]
-	}
+	result.EtcdUser = v1alpha1.EtcdUserName(name) // This needs no access to Kubernetes, and also works on a snapshot.
 	for _, role := range user.Roles {
 		if !etcd.IsLimitsRole(role) {
 			result.Roles = append(result.Roles, encodeName(role))

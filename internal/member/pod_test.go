@@ -20,13 +20,13 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
-	"go.uber.org/zap/zapcore"
 	"google.golang.org/grpc"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
 	"github.com/quorate/quorate/internal/member/server"
+	"github.com/quorate/quorate/test/startrace"
 )
 
 // Every member of every test has its own loopback address, so that all use the ports of a real pod and tests can run
@@ -122,7 +122,7 @@ func newPod(t *testing.T, cas clusterCAs, name string, change ...func(*server.Co
 	if os.Getenv("MEMBER_TEST_LOG") != "" {
 		p.log = NewLogger(os.Stderr, zap.NewAtomicLevel())
 	}
-	p.log = p.log.WithOptions(zap.WithPanicHook(startRaceHook{}))
+	p.log = p.log.WithOptions(startrace.Ignore())
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("%s at %s logged last:\n%s", name, p.host, p.logs.tail(15))
@@ -363,15 +363,5 @@ func waitFor(t testing.TB, description string, condition func() bool) {
 			t.Fatalf("timed out waiting for %s", description)
 		}
 		time.Sleep(5 * time.Millisecond)
-	}
-}
-
-// startRaceHook ignores raft's panic at an election that coincides with the end of the replay (decision 0013). A container
-// would restart, but here it would end all tests.
-type startRaceHook struct{}
-
-func (startRaceHook) OnWrite(entry *zapcore.CheckedEntry, _ []zap.Field) {
-	if !strings.HasPrefix(entry.Message, "error scanning unapplied entries [1,") {
-		panic(entry.Message)
 	}
 }

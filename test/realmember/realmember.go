@@ -23,6 +23,7 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
 	"github.com/quorate/quorate/internal/member/server"
+	"github.com/quorate/quorate/test/startrace"
 )
 
 // Cluster is a formed cluster. All of its ports use mutual TLS.
@@ -196,7 +197,7 @@ func (c *Cluster) Close() {
 
 // Start runs a stopped member on its volume.
 func (m *Member) Start() error {
-	agent, err := member.New(m.config, zap.NewNop(), zap.NewAtomicLevel())
+	agent, err := member.New(m.config, zap.NewNop().WithOptions(startrace.Ignore()), zap.NewAtomicLevel())
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package keyspace
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/history"
 )
 
@@ -17,7 +19,7 @@ import (
 type Writers struct {
 	// IsRecorded is false for a snapshot, and for an etcd that Quorate does not run.
 	IsRecorded bool `json:"recorded"`
-	// ByRevision lacks the revisions whose writer is unknown.
+	// ByRevision lacks the revisions whose writer is unknown. An EtcdUser has the name of its object.
 	ByRevision map[int64]*history.Writer `json:"byRevision"`
 	// Problems has the endpoint and the error of each member that has not answered.
 	Problems []string `json:"problems,omitempty"`
@@ -51,6 +53,7 @@ func (c *Client) findWriters(ctx context.Context, keys keyRange, revisions []int
 		for j, w := range answers[i] {
 			// A revocation can claim a revision in which another client has deleted the keys of its lease.
 			if w != nil && (!w.RevokedLease || writers.ByRevision[revisions[j]] == nil) {
+				w.User = cmp.Or(v1alpha1.EtcdUserName(w.User), w.User)
 				writers.ByRevision[revisions[j]] = w
 			}
 		}

@@ -3,14 +3,12 @@ package filter
 import (
 	"context"
 	"net"
-	"strings"
 	"testing"
 	"time"
 
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3rpc"
 	"go.uber.org/zap"
-	"go.uber.org/zap/zapcore"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/test/bufconn"
@@ -19,6 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/records"
 	"github.com/quorate/quorate/internal/member/clientconn"
 	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/test/startrace"
 )
 
 // healthyMember is a Member that serves everybody and has room for everything.
@@ -56,16 +55,6 @@ func (l plaintextListener) Accept() (net.Conn, error) {
 	return clientconn.FollowFrames(conn), nil
 }
 
-// startRaceHook ignores the panic of an election that coincides with the end of the replay (decision 0013). No request
-// causes it, but the short ticks of runEtcd make it likely. The check that fails is needless with one member.
-type startRaceHook struct{}
-
-func (startRaceHook) OnWrite(entry *zapcore.CheckedEntry, _ []zap.Field) {
-	if !strings.HasPrefix(entry.Message, "error scanning unapplied entries [1,") {
-		panic(entry.Message)
-	}
-}
-
 // runEtcd starts etcd on dir, calls use, and stops etcd.
 func runEtcd(t testing.TB, dir string, use func(filteredEtcd)) {
 	t.Helper()
@@ -73,7 +62,7 @@ func runEtcd(t testing.TB, dir string, use func(filteredEtcd)) {
 	config.Dir, config.ListenPeerUrls, config.ListenClientUrls = dir, nil, nil
 	config.TickMs, config.ElectionMs, config.UnsafeNoFsync, config.BcryptCost = 5, 25, true, 4
 	config.ClientTLSInfo.ClientCertAuth = true
-	config.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewExample(zap.IncreaseLevel(zap.DPanicLevel), zap.WithPanicHook(startRaceHook{})))
+	config.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewExample(zap.IncreaseLevel(zap.DPanicLevel), startrace.Ignore()))
 	if etcdline.BinaryVersion().Minor == 5 {
 		config.BackendBatchLimit = 1 // Otherwise it can read a stale user from its buffer shortly after several changes.
 	}

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"net"
 	"slices"
+	"strings"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -101,10 +102,13 @@ func (j *Job) observe(ctx context.Context) (running *corev1.Pod, delay string, e
 		return nil, "", err
 	}
 	if len(pods.Items) == 0 {
-		if cause := j.findEvent(ctx, j.Job, "FailedCreate"); cause != "" {
+		switch cause := j.findEvent(ctx, j.Job, "FailedCreate"); {
+		case strings.Contains(cause, `serviceaccount "default" not found`): // usual after a disaster, when the namespace is new
+			delay = "Kubernetes has not created the namespace's ServiceAccount yet"
+		case cause != "":
 			err = exit.Errorf(exit.Stalled, "the Job's pod is refused: %s. %s", cause, settingsAdvice)
 		}
-		return nil, "", err
+		return nil, delay, err
 	}
 	pod := &pods.Items[0]
 	switch state := podstatus.Container(pod, j.Spec.Template.Annotations[podstatus.DefaultContainerAnnotation]).State; {

@@ -123,7 +123,8 @@ func TestHistoryNamesWriter(t *testing.T) {
 	start := time.Now()
 	m.connect(0, hostile, clientv3.Config{}).do(put("/orders/0", "")) // While authentication is off, a certificate can have any name.
 	m.addUser("orders", "/orders/")
-	m.addUser("billing", "/billing/")
+	const billingInEtcd = "quorate-billing-bbc1345d-0fb2-42c5-9d05-e8d728299a30" // the EtcdUser billing
+	m.addUser(billingInEtcd, "/billing/")
 	m.succeed(m.UserAdd(t.Context(), "root", "secret"))
 	m.succeed(m.RoleAdd(t.Context(), "root"))
 	m.succeed(m.UserGrantRole(t.Context(), "root", "root"))
@@ -132,7 +133,7 @@ func TestHistoryNamesWriter(t *testing.T) {
 		m.succeed(m.connect(i, "root", clientv3.Config{}).Get(t.Context(), "any"))
 	}
 
-	orders, billing := m.connect(1, "orders", clientv3.Config{}), m.connect(2, "", clientv3.Config{Username: "billing", Password: "secret"})
+	orders, billing := m.connect(1, "orders", clientv3.Config{}), m.connect(2, "", clientv3.Config{Username: billingInEtcd, Password: "secret"})
 	orders.do(put("/orders/1", "paid"), put("/orders/2", "paid"))
 	m.postJSON(2, m.postJSON(2, "", "/v3/auth/authenticate", `{"name":"orders","password":"secret"}`), "/v3/kv/put", `{"key":"L29yZGVycy8z"}`)
 	lease, err := billing.Grant(t.Context(), 3600)
