@@ -21,7 +21,7 @@ const (
 	// would lock Quorate out.
 	// Next: Reissue that certificate with the common name root.
 	OperatorNotRoot Reason = "OperatorNotRoot"
-	// TooManyUsers: the cluster has more than 500 EtcdUsers, or etcd's list of users or roles exceeds 64 KiB.
+	// TooManyUsers: the cluster has more than 500 EtcdUsers, or etcd's list of users or roles exceeds 64 KiB or 2,048 names.
 	// Next: Delete unused users, or use another cluster.
 	TooManyUsers Reason = "TooManyUsers"
 	// NoClientCA: Quorate cannot issue a certificate, because the cluster uses spec.tls.secretRefs or has lost its client CA.
