@@ -183,7 +183,8 @@ func (c *cluster) testAdoptsLatestEpoch() {
 		})
 	}
 	stalled := c.createCluster("demo", 3).waitForStalled(string(reason.VolumeMismatch), "data-4-demo-0", "labels are missing")
-	_, advice, _ := strings.Cut(meta.FindStatusCondition(stalled.Status.Conditions, v1alpha1.ConditionStalled).Message, "kubectl ")
+	_, advice, _ := strings.Cut(meta.FindStatusCondition(stalled.Status.Conditions, v1alpha1.ConditionStalled).Message, "`kubectl ")
+	advice, _, _ = strings.Cut(advice, "`")
 	kubectl(c.t, append([]string{"-n", c.namespace.name}, strings.Fields(advice)...)...)
 	if current := c.waitForReady().Status.ClusterID; current != id {
 		promise.Broken(c.t, "cluster %s is served in the place of %s", current, id)
