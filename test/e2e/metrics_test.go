@@ -39,7 +39,6 @@ func TestMetrics(t *testing.T) {
 		{"no token", "", http.StatusUnauthorized},
 		{"a forged token", "forged", http.StatusUnauthorized},
 		{"an unauthorized account", unauthorizedToken, http.StatusForbidden},
-		{"a long header", strings.Repeat("a", 2*bounds.MaxHeaderBytes), http.StatusRequestHeaderFieldsTooLarge},
 	} {
 		if status, text := scrapeMetrics(t, address, caller.token); status != caller.wantStatus || strings.Contains(text, "quorate_cluster") {
 			t.Errorf("%s gets %d from /metrics, want %d: %.80s", caller.name, status, caller.wantStatus, text)
@@ -72,6 +71,10 @@ func TestMetrics(t *testing.T) {
 		}
 		return nil
 	})
+	// This is last, because the operator resets the connection, and that ends a port-forward.
+	if status, _ := scrapeMetrics(t, address, strings.Repeat("a", 2*bounds.MaxHeaderBytes)); status != http.StatusRequestHeaderFieldsTooLarge {
+		t.Errorf("a long header gets %d from /metrics", status)
+	}
 }
 
 // forwardMetricsPort forwards the metrics port of a ready operator pod and returns the local address.
