@@ -128,6 +128,24 @@ func TestRestoreChecksCapacity(t *testing.T) {
 	result.Plain = &backupformat.Content{Size: f.cluster.Spec.Storage.Size.Value() - 100<<20, SHA256: "abc"}
 	finishJob(t, keyIn(f.cluster, builders.VerificationJobName("back")), true, result)
 	wantBlocked("RestoreFailed", "does not fit on volumes")
+
+	// Between the epochs, the live StatefulSet has a claim template that the next pods do not mount. That is no obstacle.
+	c := getCluster(t, f.cluster)
+	c.Status.Record.Epoch = 2
+	updateStatus(t, c)
+	dryRun := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "dry"}, Spec: r.Spec}
+	dryRun.Spec.DryRun = true
+	create(t, dryRun)
+	observed, err := f.Observer.Observe(t.Context(), c)
+	if err == nil {
+		err = f.Observer.ObserveDryRun(t.Context(), c, dryRun, observed)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if rejection := observed.Observation.RestoreRequest.StatefulSetRejection; rejection != "" {
+		t.Errorf("the StatefulSet is rejected: %s", rejection)
+	}
 }
 
 // TestRestoreActionPreconditions verifies that each restore action checks its preconditions against live objects,

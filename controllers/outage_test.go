@@ -56,4 +56,6 @@ func TestAdviceWaitsUntilOutageLasts(t *testing.T) {
 	wantAdvice("lostMembers", true)
 	f.wantRestoreCondition(restore, "QuorumLost", "lostMembers: [a1, a2]")
 	f.wantRestoreCondition(dryRun, "DryRunBlocked", "lostMembers: [a1, a2]")
+	f.agents[0].stop() // A dry run keeps its result until there is a new one.
+	f.wantRestoreCondition(dryRun, "DryRunBlocked", "lostMembers: [a1, a2]")
 }

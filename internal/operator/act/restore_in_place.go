@@ -112,11 +112,10 @@ func (a *Actor) completeRestore(ctx context.Context, s *Scope, step action.Compl
 			return err
 		}
 	}
-	err = a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Record.Restore.CompletionTime = a.statusTime() })
-	if err != nil {
+	if err := a.deleteVerificationJobs(ctx, s.Restore); err != nil { // Nothing is repeated once the completion is recorded.
 		return err
 	}
-	return a.deleteVerificationJobs(ctx, s.Restore)
+	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Record.Restore.CompletionTime = a.statusTime() })
 }
 
 // isSupersededBy reports whether the restore has superseded the PVC. That includes PVCs marked by an earlier

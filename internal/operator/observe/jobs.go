@@ -177,7 +177,7 @@ func (o *Observer) diagnoseJobPod(ctx context.Context, pod *corev1.Pod, ownConta
 		return "", err
 	case nodeProblem != nil:
 		return nodeProblem.Message, nil
-	case pod.DeletionTimestamp != nil && !o.Now().Before(pod.DeletionTimestamp.Time):
+	case pod.DeletionTimestamp != nil && o.Now().Sub(pod.DeletionTimestamp.Time) >= podTerminationTimeout:
 		return fmt.Sprintf("pod %q is being deleted, and its node %q does not confirm that it has stopped", pod.Name, pod.Spec.NodeName), nil
 	case podstatus.Phase(pod, ownContainers...) == corev1.PodRunning || pod.DeletionTimestamp != nil:
 		return "", nil

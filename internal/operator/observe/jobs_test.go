@@ -45,7 +45,7 @@ func TestPodOnADeadNode(t *testing.T) {
 			job := newSaveJob()
 			job.Spec.ActiveDeadlineSeconds, job.Status.StartTime = new(int64(60)), new(metav1.NewTime(now.Add(-age)))
 			pod := &corev1.Pod{ObjectMeta: newJobMeta("a", job, "Job"), Spec: corev1.PodSpec{NodeName: "node-1"}, Status: corev1.PodStatus{Phase: phase}}
-			pod.DeletionTimestamp, pod.Finalizers = new(metav1.NewTime(now)), []string{"batch.kubernetes.io/job-tracking"}
+			pod.DeletionTimestamp, pod.Finalizers = new(metav1.NewTime(now.Add(-podTerminationTimeout))), []string{"batch.kubernetes.io/job-tracking"}
 			second := &corev1.Pod{ObjectMeta: newJobMeta("b", job, "Job"), Status: corev1.PodStatus{Phase: secondPodPhase}}
 			second.CreationTimestamp = metav1.NewTime(now)
 			return observeSaveJob(t, job, pod, second)
@@ -66,6 +66,11 @@ func TestPodOnANodeThatIsNotReady(t *testing.T) {
 	pod := &corev1.Pod{ObjectMeta: newJobMeta("a", job, "Job"), Spec: corev1.PodSpec{NodeName: "node-1"}, Status: corev1.PodStatus{Phase: corev1.PodRunning}}
 	if j := observeSaveJob(t, job, pod, newJobNode(corev1.ConditionTrue)); j.PodProblem != "" {
 		t.Errorf("while the node is ready: %+v", j)
+	}
+	evicted := pod.DeepCopy()
+	evicted.DeletionTimestamp, evicted.Finalizers = new(metav1.NewTime(now)), []string{"batch.kubernetes.io/job-tracking"}
+	if j := observeSaveJob(t, job, evicted, newJobNode(corev1.ConditionTrue)); j.PodProblem != "" {
+		t.Errorf("at the end of the grace period: %+v", j)
 	}
 	j := observeSaveJob(t, job, pod, newJobNode(corev1.ConditionUnknown))
 	if j.State != state.JobRunning || !strings.Contains(j.PodProblem, `node "node-1" is not ready`) {

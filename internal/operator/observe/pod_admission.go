@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/admission"
 	"github.com/quorate/quorate/internal/operator/plan/state"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // observeAdmission checks whether the API server would reject a member's next pod, and stores the result in
@@ -33,7 +34,7 @@ func (o *Observer) observeAdmission(ctx context.Context, c *v1alpha1.EtcdCluster
 	case !restorePending:
 		return o.observeReplacementAdmission(ctx, c, res, res.PVCs[obs.Members[replacedIndex].Name], &forecast)
 	}
-	if v := o.newAdmissionChecker().CheckStatefulSet(ctx, sts); v.Outcome == admission.Rejected {
+	if v := o.newAdmissionChecker().CheckStatefulSet(ctx, resource.WithNewClaimTemplates(sts, c)); v.Outcome == admission.Rejected {
 		request.StatefulSetRejection = v.Message
 	} else {
 		recordVerdict(&obs.Template, v)

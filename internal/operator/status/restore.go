@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
@@ -17,6 +18,9 @@ import (
 // ForRestore returns the status of an EtcdRestore. cluster is nil if the EtcdCluster does not exist.
 func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.RestoreStatus, now metav1.Time) v1alpha1.EtcdRestoreStatus {
 	out := *r.Status.DeepCopy()
+	if s.Reason == reason.MembersUnreachable && hasDryRunResult(r) { // GitOps tools would show the finished dry run as progressing at each restart of a member.
+		return out
+	}
 	out.ObservedGeneration = r.Generation
 	complete := metav1.Condition{Type: v1alpha1.ConditionComplete, Status: ConditionStatus(s.Complete), Reason: string(s.Reason), Message: s.Message}
 	SetCondition(&out.Conditions, complete, r.Generation, now)
@@ -35,7 +39,7 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.R
 	}
 	kstatusType := v1alpha1.ConditionReconciling
 	switch {
-	case s.Complete, s.Reason == reason.DryRun, s.Reason == reason.DryRunBlocked: // A dry run is finished once it has a result.
+	case s.Complete, isDryRunResult(s.Reason): // A dry run is finished once it has a result.
 		kstatusType = ""
 	case s.Reason == reason.ClusterNotFound:
 		kstatusType = StalledAfterGracePeriod(out.Conditions, v1alpha1.ConditionComplete, now)
@@ -56,6 +60,13 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.R
 		}
 	}
 	return out
+}
+
+func isDryRunResult(r reason.Reason) bool { return r == reason.DryRun || r == reason.DryRunBlocked }
+
+func hasDryRunResult(r *v1alpha1.EtcdRestore) bool {
+	complete := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete)
+	return complete != nil && complete.ObservedGeneration == r.Generation && isDryRunResult(reason.Reason(complete.Reason))
 }
 
 func toRestorePoint(p *state.RestorePoint) *v1alpha1.RestorePoint {
