@@ -35,7 +35,7 @@ func TestBackupHealthy(t *testing.T) {
 	}
 	healthyGauge := func() float64 { return s.readGauge(t, s.cluster, "quorate_cluster_backup_healthy") }
 	s.settleSchedule()
-	s.wantBackupHealth(metav1.ConditionUnknown, string(reason.NoBackup), `EtcdBackupSchedule "often" makes one at`)
+	s.wantBackupHealth(metav1.ConditionUnknown, string(reason.NoBackup), `EtcdBackupSchedule "often" makes one by`)
 	if n := lastVerifiedGauge(); n != -1 {
 		t.Errorf("the timestamp of the last verified backup is %v, want no series", n)
 	}

@@ -53,7 +53,7 @@ func TestRestoreFromArchive(t *testing.T) {
 	f.wantRestoreCondition(r, "VerifyingBackup", "Selecting the backup")
 	wantJobArgs(t, getAs[batchv1.Job](t, keyIn(f.cluster, builders.PreviewJobName(r.Name))), `"selectOnly":true`)
 	finishJob(t, keyIn(f.cluster, builders.PreviewJobName(r.Name)), true, mergedResult(70, "earlier"))
-	for _, want := range []string{"archive up to " + reachedTime + " (revision 70)", "lost: 30 revisions"} {
+	for _, want := range []string{"archive up to " + reachedTime + " (revision 70)", "lost: 30 revisions", "anyone who can write to it"} {
 		f.wantRestoreCondition(r, "DryRun", want)
 	}
 	if c := f.settle(t, f.cluster); c.Status.Record.Restore != nil || r.Status.Reached == nil || r.Status.Reached.Revision != 70 {

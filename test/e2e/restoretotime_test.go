@@ -45,7 +45,7 @@ func TestRestoreToTime(t *testing.T) {
 	s.assertBadTargetsRefused()
 	revision := strconv.FormatInt(before.Revision, 10)
 	assertContains(t, s.runPlugin("download", "demo", "--revision", revision, "--to", filepath.Join(t.TempDir(), "past.db")), "verified its SHA-256")
-	assertContains(t, s.runPlugin("restore", "demo", "--at", at, "--dry-run"), at, "would be verified")
+	assertContains(t, s.runPlugin("restore", "demo", "--at", at, "--dry-run"), at, "would first verify")
 	s.runPlugin("restore", "demo", "--at", at, "--yes")
 	got := s.waitForReady().Status.Record.Restore.Reached
 	if got == nil || !got.FromArchive || !got.Time.Time.Equal(before.Time) || got.Revision != before.Revision {

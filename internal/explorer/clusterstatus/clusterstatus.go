@@ -111,6 +111,8 @@ func findOperation(s *v1alpha1.EtcdClusterStatus) *Operation {
 	switch {
 	case stalled.Status == metav1.ConditionTrue:
 		o.Reason, o.Message, o.Stalled = stalled.Reason, stalled.Message, true
+	case o.Kind != "" && ready.Reason == string(reason.Steady): // The operator writes the record before the conditions.
+		o.Reason, o.Message = ready.Reason, "Quorate is about to take the next step."
 	case o.Kind != "" || meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionProgressing):
 		o.Reason, o.Message, o.Progress = ready.Reason, ready.Message, describeProgress(s.Progress)
 	default:

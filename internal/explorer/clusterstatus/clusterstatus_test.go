@@ -77,3 +77,12 @@ func TestOperationKind(t *testing.T) {
 		}
 	}
 }
+
+func TestRestoreIsNotSteady(t *testing.T) {
+	s := &v1alpha1.EtcdClusterStatus{Record: v1alpha1.ClusterRecord{Restore: &v1alpha1.RestoreRecord{}}, Conditions: []metav1.Condition{
+		{Type: v1alpha1.ConditionReady, Reason: string(reason.Steady), Message: "3 of 3 voters are healthy."},
+	}}
+	if o := findOperation(s); o.Kind != Restore || o.Message == s.Conditions[0].Message {
+		t.Errorf("just after the restore is recorded, the operation is %+v", o)
+	}
+}

@@ -19,7 +19,7 @@ import (
 type Writers struct {
 	// IsRecorded is false for a snapshot, and for an etcd that Quorate does not run.
 	IsRecorded bool `json:"recorded"`
-	// ByRevision lacks the revisions whose writer is unknown. An EtcdUser has the name of its object.
+	// ByRevision lacks the revisions whose writer is unknown. An EtcdUser has the name of its object, unless that is too long to tell.
 	ByRevision map[int64]*history.Writer `json:"byRevision"`
 	// Problems has the endpoint and the error of each member that has not answered.
 	Problems []string `json:"problems,omitempty"`
@@ -53,7 +53,9 @@ func (c *Client) findWriters(ctx context.Context, keys keyRange, revisions []int
 		for j, w := range answers[i] {
 			// A revocation can claim a revision in which another client has deleted the keys of its lease.
 			if w != nil && (!w.RevokedLease || writers.ByRevision[revisions[j]] == nil) {
-				w.User = cmp.Or(v1alpha1.EtcdUserName(w.User), w.User)
+				if len(w.User) < history.MaxUserBytes { // Otherwise it may include only a part of the object's name.
+					w.User = cmp.Or(v1alpha1.EtcdUserName(w.User), w.User)
+				}
 				writers.ByRevision[revisions[j]] = w
 			}
 		}

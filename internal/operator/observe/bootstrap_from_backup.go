@@ -227,19 +227,12 @@ func describeBackupLocation(from resource.RestoreFrom) string {
 	case from.File != "":
 		return url + "/" + from.File
 	}
-	text := fmt.Sprintf("of %s/%s in %s that is the newest", from.Namespace, from.Cluster, url)
+	text := fmt.Sprintf("of %s/%s in %s (the newest", from.Namespace, from.Cluster, url)
 	if !from.At.IsZero() {
 		text += " until " + backupformat.FormatMoment(from.At)
 	}
 	if from.Revision != 0 {
 		text += fmt.Sprintf(" until revision %d", from.Revision)
 	}
-	return text + describeUncheckedOrigin(from)
-}
-
-func describeUncheckedOrigin(from resource.RestoreFrom) string {
-	if !from.OriginUnchecked {
-		return ""
-	}
-	return " (whoever can write there may have made it: the store requires no signature)"
+	return text + ")"
 }

@@ -125,7 +125,7 @@ func (o *Observer) ObserveRestore(ctx context.Context, c *v1alpha1.EtcdCluster, 
 	if from != nil && from.Reached != nil && from.Name != "" {
 		p := from.Reached
 		out.Reached = &state.RestorePoint{UnixMilli: p.Time.UnixMilli(), Revision: p.Revision, FromArchive: p.FromArchive, LastSegment: p.LastSegment}
-		out.BackupSource.Location = describeSelectedBackup(*from, from.Name) + describeUncheckedOrigin(*from)
+		out.BackupSource.Location = describeSelectedBackup(*from, from.Name)
 	}
 	if record := c.Status.Record.Restore; record == nil || record.UID != out.UID {
 		if out.RunningBackup, err = o.findRunningBackup(ctx, r); err != nil {

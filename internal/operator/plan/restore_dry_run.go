@@ -52,13 +52,17 @@ func (p *planner) backupDryRun(request *state.RestoreRequest) RestoreStatus {
 		}
 		return status
 	}
-	return RestoreStatus{
+	status := RestoreStatus{
 		Reason: reason.DryRun, PreviewedPoint: request.Reached,
 		Message: fmt.Sprintf(
-			"%s The backup %s would be verified. Then all members would stop, and the cluster would form again on new volumes, "+
+			"%s Quorate would first verify the backup %s. Then all members would stop, and the cluster would form again on new volumes, "+
 				"with spec.replicas %d. Name, Services and certificates stay. The old volumes would be kept.",
 			p.describeLoss(request), request.BackupSource.Location, p.Replicas),
 	}
+	if request.BackupSource.OriginUnchecked {
+		status.Message += " The store requires no signature, so anyone who can write to it may have made this backup."
+	}
+	return status
 }
 
 // describeLoss says how many revisions a restore would discard. Revisions jump at a fork, so they are only subtracted

@@ -22,7 +22,7 @@ func resolveNameConflicts(p *planner) *Decision {
 func (p *planner) awaitObjectDeletion(match func(state.Object) bool) *Decision {
 	for _, o := range p.Objects {
 		if o.State == state.ObjectTerminating && match(o) {
-			return wait(reason.WaitingForGarbageCollection, fmt.Sprintf("Waiting until %s/%s is deleted: %s.", o.Kind, o.Name, o.Detail))
+			return wait(reason.WaitingForGarbageCollection, fmt.Sprintf("Waiting until %s/%s is gone: %s.", o.Kind, o.Name, o.Detail))
 		}
 	}
 	return nil

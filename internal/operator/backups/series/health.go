@@ -282,7 +282,7 @@ func describeUnknownHealth(backups []Backup, sources []Source, cluster Cluster) 
 	}
 	for _, s := range sources {
 		if s.IdleCause == "" && !s.NextRun.IsZero() {
-			return fmt.Sprintf("%s EtcdBackupSchedule %q makes one at %s.", unverifiedMessage, s.Name, formatTime(s.NextRun))
+			return fmt.Sprintf("%s EtcdBackupSchedule %q makes one by %s.", unverifiedMessage, s.Name, formatTime(s.NextRun))
 		}
 		if s.IdleCause == "" {
 			return fmt.Sprintf("%s EtcdBackupSchedule %q makes one.", unverifiedMessage, s.Name)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/plugintest"
 )
 
 // TestNextStepDuringCARotation verifies that a ready cluster still has a next step while clients must load a new CA.
@@ -132,6 +133,27 @@ func TestQuorumAgreesWithCondition(t *testing.T) {
 		var out strings.Builder
 		if summarize(c).print(&out); !strings.Contains(out.String(), test.want) || strings.Contains(out.String(), test.wantNot) {
 			t.Errorf("want %q and not %q:\n%s", test.want, test.wantNot, &out)
+		}
+	}
+}
+
+// TestPendingRestoreIsShown verifies that a cluster does not look settled while the backup that will replace its data is verified.
+func TestPendingRestoreIsShown(t *testing.T) {
+	for name, spec := range map[string]v1alpha1.EtcdRestoreSpec{
+		"pending": {ReplacesTimeline: "c1"}, "outdated": {ReplacesTimeline: "c0"}, "preview": {ReplacesTimeline: "c1", DryRun: true},
+	} {
+		c := plugintest.NewCluster("")
+		c.Status.ObservedGeneration, c.Status.ClusterID = 1, "c1"
+		c.Status.Conditions = []metav1.Condition{plugintest.NewCondition("Ready", "True", "Steady", "")}
+		r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: spec}
+		r.Spec.ClusterName, r.Spec.Source = c.Name, v1alpha1.RestoreSourceBackup
+		r.Status.Conditions = []metav1.Condition{plugintest.NewCondition("Complete", "False", "VerifyingBackup", "Verifying the backup.")}
+		sess, s := plugintest.NewSession(t, nil, c, r), summarize(c)
+		s.addRelatedObjects(t.Context(), sess, c)
+		if s.print(sess.Out); name == "pending" {
+			plugintest.RequireOutput(t, sess, `EtcdRestore "pending" is about to replace the data. VerifyingBackup`, "All members stop")
+		} else if s.PendingRestore != "" || s.NextStep != noNextStep {
+			t.Errorf("%s: the restore is %q, and the next step is %q", name, s.PendingRestore, s.NextStep)
 		}
 	}
 }

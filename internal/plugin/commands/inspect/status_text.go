@@ -33,6 +33,7 @@ func (s Summary) print(out io.Writer) {
 	fmt.Fprintf(out, "%s in namespace %s %s.\n\n", s.Name, s.Namespace, state)
 	output.PrintParagraph(out, "Now", cmp.Or(s.Reason, "Unknown")+": "+s.Message)
 	output.PrintParagraph(out, "Progress", units.WithProgress("", s.Progress))
+	output.PrintParagraph(out, "Restore", s.PendingRestore)
 	output.PrintParagraph(out, "Next step", s.NextStep)
 	fmt.Fprintln(out)
 	if len(s.Members) > 0 {
@@ -72,7 +73,7 @@ func (s Summary) print(out io.Writer) {
 func (s Summary) printBackups(out io.Writer) {
 	backups := cmp.Or(s.Backups, s.targetFlags.AddToCommands("None, and none is scheduled. To create one: kubectl quorate backup "+s.Name))
 	if s.NextBackup != nil {
-		backups += " The next one starts at " + s.NextBackup.UTC().Format(time.RFC3339) + "."
+		backups += " The next backup starts at " + s.NextBackup.UTC().Format(time.RFC3339) + "."
 	}
 	output.PrintParagraph(out, "Backups", backups)
 	for _, name := range slices.Sorted(maps.Keys(s.BackupProgress)) {

@@ -46,6 +46,8 @@ type Summary struct {
 	VersionPath []string `json:"versionPath,omitempty"`
 	// Progress is the copy of the database that a member is receiving.
 	Progress *v1alpha1.Progress `json:"progress,omitempty"`
+	// PendingRestore describes an EtcdRestore that has not begun. The conditions of the cluster do not show it yet.
+	PendingRestore string `json:"pendingRestore,omitempty"`
 	// AgentProblem and Agents are the reason and the message of the MembersUpToDate condition if that is False.
 	AgentProblem string `json:"agentProblem,omitempty"`
 	Agents       string `json:"agents,omitempty"`
@@ -160,7 +162,14 @@ const noNextStep = "None."
 func (s *Summary) addRelatedObjects(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) {
 	s.NextBackup, s.Users, s.Stores = findNextBackupTime(ctx, sess, c), summarizeUsers(ctx, sess, c), summarizeStoresOf(ctx, sess, c.Name)
 	s.BackupProgress = findBackupProgress(ctx, sess, c)
+	restore := findPendingRestore(ctx, sess, c)
+	if restore != nil {
+		s.PendingRestore = fmt.Sprintf("EtcdRestore %q is about to replace the data. %s", restore.Name,
+			etcdcluster.FormatCondition(restore.Status.Conditions, v1alpha1.ConditionComplete))
+	}
 	switch health := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionBackupHealthy); {
+	case restore != nil && s.Ready:
+		s.NextStep = "All members stop when the restore begins. To follow it: kubectl get etcdrestore " + restore.Name + " --watch"
 	case s.NextStep != suggestAgentStep(c): // Only outdated members are less urgent than backups.
 	case slices.ContainsFunc(s.Stores, func(store BackupSummary) bool { return store.Problem }):
 		s.NextStep = "Fix the cause that Store names."
@@ -316,10 +325,23 @@ func findBackupProgress(ctx context.Context, sess *session.Session, c *v1alpha1.
 	return progress
 }
 
+// findPendingRestore returns a restore from a backup that may run but has not begun, or nil. It is nil if the user may not list them.
+func findPendingRestore(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) *v1alpha1.EtcdRestore {
+	list, record := &v1alpha1.EtcdRestoreList{}, c.Status.Record.Restore
+	_ = sess.List(ctx, list, client.InNamespace(c.Namespace))
+	for _, r := range list.Items {
+		mayRun := r.Spec.ClusterName == c.Name && r.Spec.Source == v1alpha1.RestoreSourceBackup && !r.Spec.DryRun && !r.IsFinished()
+		if mayRun && c.Status.ClusterID != "" && r.Spec.ReplacesTimeline == c.Status.ClusterID && (record == nil || record.UID != string(r.UID)) {
+			return &r
+		}
+	}
+	return nil
+}
+
 // setTargetFlags adds the flags to the commands that the summary suggests.
 func (s *Summary) setTargetFlags(flags output.TargetFlags) {
 	s.targetFlags = flags
-	for _, text := range []*string{&s.Message, &s.NextStep, &s.QueryError, &s.Certificates, &s.Backups, &s.Agents} {
+	for _, text := range []*string{&s.Message, &s.PendingRestore, &s.NextStep, &s.QueryError, &s.Certificates, &s.Backups, &s.Agents} {
 		*text = flags.AddToCommands(*text)
 	}
 	for i := range s.Members {

@@ -32,7 +32,7 @@ func suggestRevert(ctx context.Context, source *keysource.Past, changes []timedC
 	deletions := selectLargestFirst(changes, func(c history.Change) bool { return c.Deleted })
 	deletion := check.findFirst(ctx, deletions)
 	if len(deletions) > 0 && deletion.Revision != deletions[0].Revision {
-		fmt.Fprintf(sess.Out, "The deletion of %s at revision %d needs no undo, because its keys were written again.\n",
+		fmt.Fprintf(sess.Out, "The deletion of %s at revision %d needs no undo, because its keys exist again.\n",
 			formatKeyCount(int(deletions[0].Keys)), deletions[0].Revision)
 	}
 	if deletion.Keys > 0 {

@@ -8,6 +8,9 @@ import (
 	"slices"
 	"time"
 
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/query"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
@@ -15,6 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/keysource"
 	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/plugin/session"
 	"github.com/quorate/quorate/internal/plugin/storejob"
 )
 
@@ -169,6 +173,22 @@ func (s *historySearch) addWriters(ctx context.Context) {
 		c := &s.Changes[i]
 		if c.Writer = writers.ByRevision[c.Revision]; c.Writer != nil && (c.Time.IsZero() || c.Precision != "") {
 			c.ChangeTime = query.ChangeTime{Time: c.Writer.Time}
+		}
+	}
+	if s.source.Target.ReadClusterStatus != nil {
+		resolveEtcdUsers(ctx, s.source.Session, s.Changes)
+	}
+}
+
+// resolveEtcdUsers replaces the names in etcd with those of the EtcdUsers, as far as the caller may list them.
+func resolveEtcdUsers(ctx context.Context, sess *session.Session, changes []timedChange) {
+	users := &v1alpha1.EtcdUserList{}
+	_ = sess.List(ctx, users, client.InNamespace(sess.Namespace))
+	for _, u := range users.Items {
+		for _, c := range changes {
+			if c.Writer != nil && c.Writer.User == u.Username() {
+				c.Writer.User = u.Name
+			}
 		}
 	}
 }

@@ -18,6 +18,8 @@ import (
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/history"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 	"github.com/quorate/quorate/test/realmember"
@@ -153,17 +155,29 @@ func TestHistoryNamesWriter(t *testing.T) {
 		"TIME " + quoted + " 127.0.0.10 put 1 /orders/0",
 	}
 	m.requireRows(m.run(exit.OK, "history"+asRoot), start, rows...)
-	history := "history --prefix /orders/" + asOrders
-	m.requireRows(m.run(exit.OK, history, "To undo the deletion of 4 keys"), start, rows[0], rows[3], rows[4], rows[5])
+	ofOrders := "history --prefix /orders/" + asOrders
+	m.requireRows(m.run(exit.OK, ofOrders, "To undo the deletion of 4 keys"), start, rows[0], rows[3], rows[4], rows[5])
 	m.run(exit.Failed, "history --prefix /billing/"+asOrders, "permission denied")
-	if printed := m.run(exit.OK, history+" -o json", `"user": "root"`, `"address": "127.0.0.11"`); strings.ContainsAny(printed, "\x1b\u009b\u202e") {
+	if printed := m.run(exit.OK, ofOrders+" -o json", `"user": "root"`, `"address": "127.0.0.11"`); strings.ContainsAny(printed, "\x1b\u009b\u202e") {
 		t.Error("the JSON has control characters")
 	}
 
 	const forgotten = "unknown unknown unknown put 2 /orders/1 to /orders/2"
 	cluster.Members[1].Stop()
-	m.requireRows(m.run(exit.OK, history, "A writer is unknown if", "No answer from "+cluster.Endpoints[1]), start, rows[0], rows[3], forgotten, rows[5])
+	m.requireRows(m.run(exit.OK, ofOrders, "A writer is unknown if", "No answer from "+cluster.Endpoints[1]), start, rows[0], rows[3], forgotten, rows[5])
 	plugintest.Must(t, cluster.Members[1].Start())
 	plugintest.Must(t, cluster.AwaitReady(t.Context()))
-	m.requireRows(m.run(exit.OK, history, "A writer is unknown if"), start, rows[0], rows[3], forgotten, rows[5])
+	m.requireRows(m.run(exit.OK, ofOrders, "A writer is unknown if"), start, rows[0], rows[3], forgotten, rows[5])
+}
+
+// TestLongEtcdUserIsResolved has two EtcdUsers whose names in etcd differ only in the UID.
+func TestLongEtcdUserIsResolved(t *testing.T) {
+	eu, us := &v1alpha1.EtcdUser{}, &v1alpha1.EtcdUser{}
+	eu.Name, eu.UID = "payments-service-prod-eu", "bbc1345d-0fb2-42c5-9d05-e8d728299a30"
+	us.Name, us.UID = "payments-service-prod-us", "abc1345d-0fb2-42c5-9d05-e8d728299a31"
+	changes := []timedChange{{Writer: &history.Writer{User: us.Username()}}, {}, {Writer: &history.Writer{User: "root"}}}
+	resolveEtcdUsers(t.Context(), plugintest.NewSession(t, nil, eu, us), changes)
+	if got := changes[0].Writer.User + " " + changes[2].Writer.User; got != us.Name+" root" {
+		t.Errorf("the writers are %s", got)
+	}
 }
