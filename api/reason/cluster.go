@@ -303,8 +303,8 @@ const (
 	// Next: Fix the kubelet's error that is quoted in the message.
 	MountFailed Reason = "MountFailed"
 	// NodeNotReady: the node of a member is not ready or was deleted. The member's data does not count as lost.
-	// Next: Bring the node back. If it will never come back, delete the Node, or taint it
-	// node.kubernetes.io/out-of-service.
+	// Next: Bring the node back. Only if its machine is off, delete the Node or taint it
+	// node.kubernetes.io/out-of-service=nodeshutdown:NoExecute.
 	NodeNotReady Reason = "NodeNotReady"
 	// Overridden: an admission policy or another controller overrides a value that Quorate depends on. Running members keep serving.
 	// Next: Exempt the object that the message names from the policy: docs/platforms.md#admission-policies.

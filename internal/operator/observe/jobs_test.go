@@ -76,6 +76,11 @@ func TestPodOnANodeThatIsNotReady(t *testing.T) {
 	if j.State != state.JobRunning || !strings.Contains(j.PodProblem, `node "node-1" is not ready`) {
 		t.Errorf("%+v", j)
 	}
+	tainted := newJobNode(corev1.ConditionUnknown)
+	tainted.Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeOutOfService}}
+	if j := observeSaveJob(t, job, pod, tainted); j.PodProblem != `its node "node-1" is out of service` {
+		t.Errorf("after the advice was followed: %+v", j)
+	}
 }
 
 func TestUnschedulableJob(t *testing.T) {

@@ -257,8 +257,11 @@ func (o *Observer) diagnoseNode(ctx context.Context, pod *corev1.Pod) (*state.Pr
 	}
 	for _, c := range node.Status.Conditions {
 		if c.Type == corev1.NodeReady && c.Status != corev1.ConditionTrue {
+			if isOutOfService(*node) {
+				return &state.Problem{Reason: reason.NodeNotReady, Message: fmt.Sprintf("its node %q is out of service", node.Name)}, nil
+			}
 			return &state.Problem{Reason: reason.NodeNotReady, Message: fmt.Sprintf("its node %q is not ready. Bring the node back. "+
-				"If it will never come back, delete the Node, or taint it node.kubernetes.io/out-of-service", node.Name)}, nil
+				"Only if its machine is off, delete the Node or taint it node.kubernetes.io/out-of-service=nodeshutdown:NoExecute", node.Name)}, nil
 		}
 	}
 	return nil, nil

@@ -16,7 +16,11 @@ func (p *planner) survivorDryRun(request *state.RestoreRequest) RestoreStatus {
 		return RestoreStatus{Reason: reason.DryRunBlocked, Message: "It would do nothing: the cluster has a quorum, or was never formed."}
 	}
 	survey := p.surveyMembers(request.LostMembers)
-	if d := cmp.Or(reportApplyCrash(p), p.checkRecoveryPreconditions(survey, request.Name)); d != nil {
+	editable := request.Name
+	if request.FromPlugin { // The plugin deletes its dry run.
+		editable = ""
+	}
+	if d := cmp.Or(reportApplyCrash(p), p.checkRecoveryPreconditions(survey, editable)); d != nil {
 		return p.blockedDryRun(d.Message)
 	}
 	voters := list.Filter(survey.membersWithData, state.Member.IsVoter)
@@ -26,10 +30,12 @@ func (p *planner) survivorDryRun(request *state.RestoreRequest) RestoreStatus {
 		}
 		return fmt.Sprintf("%s (revision %d)", m.Name, m.Agent.Etcd.Revision)
 	})
-	message := fmt.Sprintf(
-		"etcd would be stopped on %s. The cluster would be recovered from the one with the most complete log, of %s. "+
-			"The other members would start again on new volumes.",
-		list.Join(state.MemberNames(survey.membersWithData)), strings.Join(candidates, ", "))
+	survivor := strings.Join(candidates, ", ")
+	if len(candidates) > 1 {
+		survivor = "the member with the most complete log among " + survivor
+	}
+	message := fmt.Sprintf("etcd would be stopped on %s. The cluster would be recovered from %s. The other members would start again on new volumes.",
+		list.Join(state.MemberNames(survey.membersWithData)), survivor)
 	toFence := list.Filter(survey.lost, absentMember.canComeBack)
 	if len(toFence) > 0 {
 		message += fmt.Sprintf(" First, the PVCs and pods of %s would be deleted.", joinAbsentNames(toFence))

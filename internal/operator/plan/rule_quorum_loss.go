@@ -49,6 +49,9 @@ func reportQuorumLoss(p *planner) *Decision {
 			fmt.Sprintf("The cluster was hibernated, and its members are starting. Waiting for %s.", state.NotReadyMessages(unhealthy)))
 	}
 	message := fmt.Sprintf("No quorum of members answers (%s).", readError)
+	if missing := list.Filter(unhealthy, isMissingFromQuorum); len(missing) > 0 {
+		unhealthy = missing
+	}
 	if len(unhealthy) > 0 {
 		message += " Waiting for " + state.NotReadyMessages(unhealthy) + "."
 	}
@@ -61,6 +64,11 @@ func reportQuorumLoss(p *planner) *Decision {
 		return wait(reason.MembersUnreachable, message+unreachableAdvice(unreachable))
 	}
 	return wait(reason.QuorumLost, message)
+}
+
+// isMissingFromQuorum is false for an unhealthy member that only lacks a leader. Nothing is to be done about that member.
+func isMissingFromQuorum(m state.Member) bool {
+	return !state.IsLeaderless(m) || m.Problem != nil || m.IsDiskStalled() || m.IsEtcdStuck() || m.Agent.Message != ""
 }
 
 // unreachableAdvice returns advice for pods that do not answer. It suggests a network problem only if there is no
@@ -124,7 +132,15 @@ func (p *planner) reportPermanentQuorumLoss(expected []state.Member) *Decision {
 	}
 	return blocked(reason.QuorumLost, fmt.Sprintf(
 		"Quorum is lost and does not come back by itself: %d of %d members %s. %s.%s %s, %s Until then, Quorate changes nothing. See %s.",
-		len(lost), len(expected), symptom, state.NotReadyMessages(lost), survey.corruptionNote(), lead, advice, lostQuorumGuide))
+		len(lost), len(expected), symptom, state.JoinCauses(list.Map(lost, explainLoss)), survey.corruptionNote(), lead, advice, lostQuorumGuide))
+}
+
+// explainLoss prefers the evidence to the problem of the member's pod, whose advice cannot bring a lost volume back.
+func explainLoss(m state.Member) state.Explanation {
+	if m.Agent == nil && m.VolumeLossEvidence != "" {
+		return state.Explanation{Subject: string(m.Name), Cause: m.VolumeLossEvidence}
+	}
+	return state.Explanation{Subject: string(m.Name), Cause: m.NotReadyCause()}
 }
 
 func hasDamagedDatabase(m state.Member) bool {

@@ -131,13 +131,11 @@ func declareLostAdvice(survey memberSurvey, restoreName string) string {
 	for _, entry := range survey.unknownMembers {
 		lost = append(lost, entry.ID)
 	}
-	instruction := fmt.Sprintf("edit EtcdRestore %q and set", restoreName)
+	instruction := fmt.Sprintf("edit EtcdRestore %q and set spec.lostMembers: [%s]", restoreName, list.JoinIDs(lost))
 	if restoreName == "" {
-		instruction = "apply an EtcdRestore with spec.source: Survivor and"
+		instruction = fmt.Sprintf("restore with the flags --survivor --lost-member %s, or apply an EtcdRestore with spec.source: Survivor and spec.lostMembers: [%s]",
+			strings.ReplaceAll(list.JoinIDs(lost), " ", ""), list.JoinIDs(lost))
 	}
-	return fmt.Sprintf(
-		"Bring these members back if you can. Only if a member will never run again, %s spec.lostMembers: [%s], "+
-			"or give the IDs to the plugin with --lost-member. Its PVC is then deleted, with the writes that only it has. "+
-			"If it still runs somewhere, there will be two clusters.",
-		instruction, list.JoinIDs(lost))
+	return "Bring these members back if you can. Only if a member will never run again, " + instruction +
+		". Its PVC is then deleted, with the writes that only it has. If it still runs somewhere, there will be two clusters."
 }

@@ -9,6 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/explorer"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
@@ -99,6 +101,8 @@ func ExplainEtcdError(err error) error {
 	case errors.Is(err, keyspace.ErrCompacted):
 		return fmt.Errorf("etcd has just compacted the revision, so nothing was done. With an archive, run this command again. Otherwise open a backup: %s",
 			output.DocsURL("open-backup.md"))
+	case status.Code(err) == codes.Unavailable:
+		return fmt.Errorf("etcd did not answer: %s. Check that it has a quorum, and run this command again", keyspace.DescribeConnectionError(err))
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, rpctypes.ErrNoLeader), errors.Is(err, rpctypes.ErrTimeout):
 		return fmt.Errorf("etcd did not answer: %w. Check that it has a quorum, and run this command again", err)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/explorer/clusterstatus"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/explorer/walclient"
+	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/etcdconn"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
@@ -45,6 +46,10 @@ func (o *Options) ResolveOne(ctx context.Context, sess *session.Session, args []
 	c, err := sess.GetCluster(ctx, args)
 	if err != nil {
 		return explorer.ResolvedTarget{}, err
+	}
+	if etcdcluster.HasLostQuorum(c) && etcdcluster.CheckNotStalled(c) != nil { // Retries would take a minute.
+		return explorer.ResolvedTarget{}, exit.Errorf(exit.Stalled,
+			"%s has no quorum, so its keys cannot be read. `kubectl quorate status %[1]s` shows the next step", c.Name)
 	}
 	targets, err := o.ResolveClusters(ctx, sess, []string{c.Name})
 	if err != nil {

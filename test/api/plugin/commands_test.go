@@ -108,7 +108,7 @@ func TestPluginRestartWhileStalled(t *testing.T) {
 }
 
 // TestPluginWakeWithoutQuorum verifies that wake distinguishes a cluster that has lost quorum from one that is still
-// waking up.
+// waking up, and that history does not wait for such a cluster.
 func TestPluginWakeWithoutQuorum(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1)
@@ -121,6 +121,11 @@ func TestPluginWakeWithoutQuorum(t *testing.T) {
 	}
 	setNotReady("QuorumLost")
 	assertContains(t, user.run(3, "", "wake", "demo", "--wait=false"), "is not hibernated", "no quorum", user.suggestedCommand("status demo"))
+	c.updateStatus(func(o *v1alpha1.EtcdCluster) {
+		setCondition(o, v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuorumLost", "No member runs.")
+	})
+	assertContains(t, user.run(3, "", "history", "demo"), "no quorum, so its keys cannot be read", user.suggestedCommand("status demo"))
+	c.updateStatus(func(o *v1alpha1.EtcdCluster) { o.Status.Conditions = nil })
 	setNotReady("Waking")
 	assertContains(t, user.run(0, "", "wake", "demo", "--wait=false"), "not ready yet")
 }

@@ -2,6 +2,7 @@ package state
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -15,7 +16,7 @@ type Explanation struct{ Subject, Cause string }
 func (e Explanation) String() string { return e.Subject + ": " + e.Cause }
 
 // JoinCauses joins explanations as sentences, without the last period. Causes that differ at most in the name of their
-// subject appear once: "demo-0 (also demo-1, demo-2): its pod is starting".
+// subject appear once: "demo-0 (also demo-1, demo-2): its pod is starting". So does the same advice after different causes.
 func JoinCauses(explanations []Explanation) string {
 	var clauses []string
 	for len(explanations) > 0 {
@@ -31,6 +32,10 @@ func JoinCauses(explanations []Explanation) string {
 		}
 		if len(sameCause) > 0 {
 			first.Subject += " (also " + list.Join(sameCause) + ")"
+		}
+		if cause, advice, found := strings.Cut(first.Cause, ". "); found &&
+			slices.ContainsFunc(remaining, func(e Explanation) bool { return strings.HasSuffix(e.Cause, ". "+advice) }) {
+			first.Cause = cause
 		}
 		clauses, explanations = append(clauses, first.String()), remaining
 	}

@@ -20,8 +20,10 @@ import (
 var (
 	restoreSteps = []v1alpha1.RestoreStep{v1alpha1.RestoreStepChecking, v1alpha1.RestoreStepStopping, v1alpha1.RestoreStepRestoring, v1alpha1.RestoreStepStarting}
 	stepTitles   = map[v1alpha1.RestoreSourceType][]string{
-		v1alpha1.RestoreSourceBackup:   {"Verifying the backup", "Stopping the members", "Copying the backup to new volumes", "Starting the members"},
-		v1alpha1.RestoreSourceSurvivor: {"Checking which members are lost", "Stopping the members", "Starting the survivor", "Adding the other members"},
+		v1alpha1.RestoreSourceBackup: {"Verifying the backup", "Stopping the members", "Copying the backup to new volumes", "Starting the members"},
+		v1alpha1.RestoreSourceSurvivor: {
+			"Checking which members are lost", "Stopping the members", "Starting the survivor", "Adding the other members; the cluster has a quorum again",
+		},
 	}
 )
 

@@ -164,12 +164,10 @@ func collectStatus(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdC
 		a.add("status.txt", text.Bytes())
 		return
 	}
-	s := summarize(c)
-	if err := queryEtcdStatus(ctx, sess, c, &s); err != nil {
-		s.QueryError = err.Error()
+	s, err := observeCluster(ctx, sess, c)
+	if err != nil {
 		a.recordMissing("etcd status", err)
 	}
-	s.addRelatedObjects(ctx, sess, c)
 	s.print(&text)
 	a.add("status.txt", text.Bytes())
 }

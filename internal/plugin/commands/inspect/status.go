@@ -65,11 +65,7 @@ func showCluster(ctx context.Context, sess *session.Session, args []string, form
 	if err != nil {
 		return err
 	}
-	s := summarize(c)
-	if err := queryEtcdStatus(ctx, sess, c, &s); err != nil {
-		s.QueryError = formatQueryError(err)
-	}
-	s.addRelatedObjects(ctx, sess, c)
+	s, _ := observeCluster(ctx, sess, c) // The Summary shows the error.
 	s.setTargetFlags(sess.TargetFlags())
 	if format.IsStructured() {
 		if err := format.Print(sess.Out, s); err != nil {

@@ -160,3 +160,19 @@ func TestVersionOnLine(t *testing.T) {
 		}
 	}
 }
+
+// TestStatusIsReadAfterTheQuery verifies that a quorum that is lost during a slow query is reported, with its advice once.
+func TestStatusIsReadAfterTheQuery(t *testing.T) {
+	stale := plugintest.NewCluster("")
+	stale.Namespace, stale.Status.ObservedGeneration = "prod", 1
+	stale.Status.Conditions = []metav1.Condition{plugintest.NewCondition("Ready", "True", "Steady", "")}
+	c := stale.DeepCopy()
+	const cause = "demo-0: its node is not ready. Bring it back"
+	c.Status.Conditions = []metav1.Condition{plugintest.NewCondition("Ready", "False", "QuorumLost", "Waiting for "+cause+".")}
+	c.Status.Members = []v1alpha1.MemberStatus{{Name: "demo-0", Message: cause}}
+	s, _ := observeCluster(t.Context(), plugintest.NewSession(t, nil, c), stale)
+	var out bytes.Buffer
+	if s.print(&out); s.Ready || s.Reason != "QuorumLost" || strings.Count(out.String(), "Bring it back") != 1 {
+		t.Error(&out)
+	}
+}

@@ -29,6 +29,8 @@ func (s Summary) print(out io.Writer) {
 		state = "is Ready, but its backups are not healthy"
 	case s.Ready:
 		state = "is Ready"
+	case s.quorumCondition.Status == metav1.ConditionTrue:
+		state = "is not Ready, but has a quorum"
 	}
 	fmt.Fprintf(out, "%s in namespace %s %s.\n\n", s.Name, s.Namespace, state)
 	output.PrintParagraph(out, "Now", cmp.Or(s.Reason, "Unknown")+": "+s.Message)
@@ -128,8 +130,11 @@ func (s Summary) printMembers(out io.Writer) {
 	}
 	_ = table.Flush()
 	for _, m := range s.Members {
-		if m.Message != "" {
-			output.PrintParagraph(out, "Not ready", m.Message)
+		if cause, advice, found := strings.Cut(m.Message, ". "); found && strings.Contains(s.Message, advice) {
+			m.Message = cause
+		}
+		if output.PrintParagraph(out, "Not ready", m.Message); m.Unanswered {
+			output.PrintParagraph(out, "No answer", m.Name+" has not answered this command, although it was ready when the operator last asked.")
 		}
 	}
 }

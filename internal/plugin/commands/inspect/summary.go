@@ -7,12 +7,14 @@ import (
 	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/explorer/health"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/fleet"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
@@ -109,6 +111,8 @@ type MemberSummary struct {
 	// Lag is the number of committed entries that the member has not applied. It is nil if unknown.
 	Lag  *uint64 `json:"lag,omitempty"`
 	Node string  `json:"node,omitempty"`
+	// Unanswered is true if the member is Ready according to the operator, but has not answered this command.
+	Unanswered bool `json:"unanswered,omitempty"`
 }
 
 // summarize builds a Summary from the EtcdCluster alone, without querying etcd.
@@ -167,15 +171,15 @@ func (s *Summary) addRelatedObjects(ctx context.Context, sess *session.Session, 
 		s.PendingRestore = fmt.Sprintf("EtcdRestore %q is about to replace the data. %s", restore.Name,
 			etcdcluster.FormatCondition(restore.Status.Conditions, v1alpha1.ConditionComplete))
 	}
-	switch health := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionBackupHealthy); {
+	switch backups := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionBackupHealthy); {
 	case restore != nil && s.Ready:
 		s.NextStep = "All members stop when the restore begins. To follow it: kubectl get etcdrestore " + restore.Name + " --watch"
 	case s.NextStep != suggestAgentStep(c): // Only outdated members are less urgent than backups.
 	case slices.ContainsFunc(s.Stores, func(store BackupSummary) bool { return store.Problem }):
 		s.NextStep = "Fix the cause that Store names."
-	case health != nil && health.Reason == string(reason.ArchiveStarting):
+	case backups != nil && backups.Reason == string(reason.ArchiveStarting):
 		s.NextStep = "Wait: the archive is starting."
-	case health != nil && health.Reason == string(reason.CheckingRecovery):
+	case backups != nil && backups.Reason == string(reason.CheckingRecovery):
 		s.NextStep = "Wait: a Job checks whether spec.bootstrap would restore the newest backup."
 	}
 }
@@ -257,37 +261,52 @@ func suggestAgentStep(c *v1alpha1.EtcdCluster) string {
 	}
 }
 
-// queryEtcdStatus adds the values that the EtcdCluster lacks to s: nodes, lag, database sizes, quotas and alarms.
-func queryEtcdStatus(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, s *Summary) error {
-	if c.Spec.Hibernated {
-		return errors.New("the cluster is hibernated")
+// observeCluster returns the full Summary of c, and updates c. The error is that of the query to etcd, and is also in the Summary.
+func observeCluster(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) (Summary, error) {
+	pods, answers, err := queryEtcd(ctx, sess, c)
+	// Members that fail make the query slow, and the operator notices them meanwhile.
+	if fresh := (&v1alpha1.EtcdCluster{}); sess.Get(ctx, client.ObjectKeyFromObject(c), fresh) == nil {
+		*c = *fresh
 	}
-	ctx, cancel := context.WithTimeout(ctx, 15*time.Second) // A hung member delays the dial, Open and Health by up to five seconds each.
-	defer cancel()
-	pods, err := sess.ListMemberPods(ctx, c)
-	if err != nil {
-		return err
-	}
+	s := summarize(c)
 	for _, pod := range pods {
 		if m := s.findMember(pod.Name); m != nil {
 			m.Node = pod.Spec.NodeName
 		}
 	}
-	etcd, err := etcdconn.Open(ctx, sess, c)
-	if err != nil {
-		return err
-	}
-	defer etcd.Close()
-	health, err := etcd.Health(ctx)
-	for _, member := range health.Members {
+	for _, member := range answers.Members {
 		if m := s.findMember(member.Name); m != nil {
 			m.Size, m.InUse, m.Quota, m.Lag = member.Size, member.InUse, member.Quota, member.Lag
+			m.Unanswered = m.Ready && member.State == health.Unreachable
 		}
 	}
-	for _, a := range health.Alarms {
+	for _, a := range answers.Alarms {
 		s.Alarms = append(s.Alarms, fmt.Sprintf("%s on %s", a.Name, a.Member))
 	}
-	return err
+	if err != nil {
+		s.QueryError = formatQueryError(err)
+	}
+	s.addRelatedObjects(ctx, sess, c)
+	return s, err
+}
+
+// queryEtcd returns what the EtcdCluster lacks: the pods with their nodes, and lag, database sizes, quotas and alarms.
+func queryEtcd(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) (pods []corev1.Pod, answers health.Cluster, err error) {
+	if c.Spec.Hibernated {
+		return nil, answers, errors.New("the cluster is hibernated")
+	}
+	ctx, cancel := context.WithTimeout(ctx, 15*time.Second) // A hung member delays the dial, Open and Health by up to five seconds each.
+	defer cancel()
+	if pods, err = sess.ListMemberPods(ctx, c); err != nil {
+		return nil, answers, err
+	}
+	etcd, err := etcdconn.Open(ctx, sess, c)
+	if err != nil {
+		return pods, answers, err
+	}
+	defer etcd.Close()
+	answers, err = etcd.Health(ctx)
+	return pods, answers, err
 }
 
 // findMember returns the named member, or nil.
