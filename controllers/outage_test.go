@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/status/invariant"
@@ -56,6 +57,22 @@ func TestAdviceWaitsUntilOutageLasts(t *testing.T) {
 	wantAdvice("lostMembers", true)
 	f.wantRestoreCondition(restore, "QuorumLost", "lostMembers: [a1, a2]")
 	f.wantRestoreCondition(dryRun, "DryRunBlocked", "lostMembers: [a1, a2]")
+
+	// The plugin deletes its dry run, so the advice is a flag. With that flag, the preview says what else the recovery needs.
+	preview := f.newRestore("preview", v1alpha1.RestoreSourceSurvivor, "")
+	preview.Spec.DryRun, preview.Labels = true, map[string]string{v1alpha1.LabelCreatedBy: v1alpha1.CreatedByPlugin}
+	create(t, preview)
+	f.wantRestoreCondition(preview, "DryRunBlocked", "--survivor --lost-member a1,a2,")
+	preview.Spec.LostMembers = []string{"a1", "a2"}
+	update(t, preview)
+	pvc := f.getPVC(1)
+	pvc.Status.Phase = corev1.ClaimBound
+	updateStatus(t, pvc)
+	node := getAs[corev1.Node](t, client.ObjectKey{Name: f.getPod(1).Spec.NodeName})
+	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionUnknown}}
+	updateStatus(t, node)
+	f.wantRestoreCondition(preview, "DryRun", "only once you delete its Node")
+
 	f.agents[0].stop() // A dry run keeps its result until there is a new one.
 	f.wantRestoreCondition(dryRun, "DryRunBlocked", "lostMembers: [a1, a2]")
 }

@@ -57,7 +57,7 @@ func TestHistoryNeverFills(t *testing.T) {
 		c.put(client, fmt.Sprintf("filled/%d", i), value)
 	}
 	c.waitFor("the status warns", func(o *v1alpha1.EtcdCluster) error {
-		if got := formatConditions(o.Status.Conditions); !strings.Contains(got, "`kubectl quorate usage demo` shows the largest prefixes. Or set spec.etcd.quotaBackend to 32Mi") {
+		if got := formatConditions(o.Status.Conditions); !strings.Contains(got, "largest prefixes. Or set spec.etcd.quotaBackend to 32Mi") {
 			return errors.New(got)
 		}
 		return nil

@@ -3,6 +3,7 @@ package plan
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
@@ -39,6 +40,9 @@ func (p *planner) survivorDryRun(request *state.RestoreRequest) RestoreStatus {
 	toFence := list.Filter(survey.lost, absentMember.canComeBack)
 	if len(toFence) > 0 {
 		message += fmt.Sprintf(" First, the PVCs and pods of %s would be deleted.", joinAbsentNames(toFence))
+	}
+	if slices.ContainsFunc(toFence, func(m absentMember) bool { return m.Problem != nil && m.Problem.Reason == reason.NodeNotReady }) {
+		message += " A pod on a failed node stops only once you delete its Node, and the recovery would wait for that."
 	}
 	if m, found := mostCompleteDatabase(p.Members); found {
 		message += fmt.Sprintf(" If the database of %s (revision %d) goes further than that log, the recovery stops there and deletes nothing.",

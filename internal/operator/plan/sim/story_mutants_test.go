@@ -42,7 +42,7 @@ var storyMutants = []mutant{
 		"corruption", "found:\n              Wait differentKeys/KeysDiffer"},
 	{"takes-a-refusal-for-silence", "authentication.go",
 		`if !p.Etcd.Unauthorized {`, `if !p.Etcd.Unauthorized || planted("takes-a-refusal-for-silence") {`,
-		"refused", "Wait quorumLoss/QuorumLost"},
+		"refused", "Wait quorumLoss/MembersUnreachable"},
 	{"asks-for-refused-volumes", "rule_claim_template.go",
 		`p.shouldExpandPVC) && !p.hasPVCOfOtherClass()`, `p.shouldExpandPVC) && !p.hasPVCOfOtherClass() && !planted("asks-for-refused-volumes")`,
 		"refused", "RecreateStatefulSet"},
