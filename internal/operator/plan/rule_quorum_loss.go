@@ -49,11 +49,8 @@ func reportQuorumLoss(p *planner) *Decision {
 			fmt.Sprintf("The cluster was hibernated, and its members are starting. Waiting for %s.", state.NotReadyMessages(unhealthy)))
 	}
 	message := fmt.Sprintf("No quorum of members answers (%s).", readError)
-	if missing := list.Filter(unhealthy, isMissingFromQuorum); len(missing) > 0 {
-		unhealthy = missing
-	}
 	if len(unhealthy) > 0 {
-		message += " Waiting for " + state.NotReadyMessages(unhealthy) + "."
+		message += " Waiting for " + state.NotReadyMessages(withoutSurvivors(unhealthy)) + "."
 	}
 	message += " Without a quorum, Quorate does not remove members or delete data."
 	if anyStuck {
@@ -66,9 +63,15 @@ func reportQuorumLoss(p *planner) *Decision {
 	return wait(reason.QuorumLost, message)
 }
 
-// isMissingFromQuorum is false for an unhealthy member that only lacks a leader. Nothing is to be done about that member.
-func isMissingFromQuorum(m state.Member) bool {
-	return !state.IsLeaderless(m) || m.Problem != nil || m.IsDiskStalled() || m.IsEtcdStuck() || m.Agent.Message != ""
+// withoutSurvivors omits the members that only lack a leader, because they need no repair. It keeps them if there are no others.
+func withoutSurvivors(unhealthy []state.Member) []state.Member {
+	missing := list.Filter(unhealthy, func(m state.Member) bool {
+		return !state.IsLeaderless(m) || m.Problem != nil || m.IsDiskStalled() || m.IsEtcdStuck() || m.Agent.Message != ""
+	})
+	if len(missing) == 0 {
+		return unhealthy
+	}
+	return missing
 }
 
 // unreachableAdvice returns advice for pods that do not answer. It suggests a network problem only if there is no
