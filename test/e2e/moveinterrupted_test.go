@@ -69,7 +69,7 @@ func (m *interruptedMove) testContinue() {
 	m.killPluginWhen("the source is fenced", checkHasAlarm(m.source), m.command()...)
 	m.operator.start()
 	m.waitForMovePhase(v1alpha1.MoveFenced)
-	moving := m.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, string(reason.Moving), " import old -f ", "--undo")
+	moving := m.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, string(reason.Moving), " import old ", " -f "+m.file, "--undo")
 	cure := advice.Follow(m.t, "cluster/Moving", "continue it with").Reached(readyCondition(moving).Reason, readyCondition(moving).Message)
 	target := m.login(m.portForward(m.memberName(0), clientPort), nil, rootUser)
 	_, err := target.AlarmDisarm(callContext(m.t), &clientv3.AlarmMember{}) // as etcdctl alarm disarm does
