@@ -49,7 +49,7 @@ func run(ctx context.Context, cluster, stateDir string) error {
 		step{"Install Quorate", d.withDiagnostics(d.install)},
 		step{"Create an etcd cluster", d.withDiagnostics(d.createCluster)},
 		step{"Archive every write to a volume", d.withDiagnostics(d.startArchive)},
-		step{"Delete a prefix by mistake", d.withDiagnostics(d.deletePrefix)},
+		step{"Delete a prefix by mistake, and see who did it", d.withDiagnostics(d.deletePrefix)},
 		step{"Start a client that writes through the Service, over mutual TLS", d.withDiagnostics(d.startWriter)},
 		step{"Destroy a member's volume", d.withDiagnostics(d.destroyVolume)},
 		step{"Roll out a new setting", d.withDiagnostics(d.rollOut)},

@@ -38,7 +38,8 @@ func (d *demo) deletePrefix(ctx context.Context) error {
 		return fmt.Errorf("the client reported no deletion: %s", log)
 	}
 	printIndented(fmt.Sprintf("A client has written %d keys below %s, and deleted them. No backup has them.", d.deletion.keys, ordersPrefix))
-	return nil
+	// Members keep their record of writers in memory, so the later steps, which restart them, would lose this writer.
+	return d.runPlugin(ctx, "history", clusterName, "--prefix", ordersPrefix, "--deletions")
 }
 
 // undoDeletion compacts first, so that the keys can come only from the archive.
@@ -48,9 +49,6 @@ func (d *demo) undoDeletion(ctx context.Context) error {
 		return err
 	}
 	printIndented("The demo has compacted the history, so etcd no longer has the deleted keys.")
-	if err := d.runPlugin(ctx, "history", clusterName, "--prefix", ordersPrefix, "--deletions"); err != nil {
-		return err
-	}
 	if err := d.runPlugin(ctx, "revert", clusterName, "--prefix", ordersPrefix, "--revision", before, "--yes"); err != nil {
 		return err
 	}
