@@ -3,8 +3,10 @@ package etcdconn
 import (
 	"context"
 	"fmt"
+	"io"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -47,15 +49,15 @@ func ResolveTarget(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdC
 	if err != nil {
 		return keyspace.Target{}, err
 	}
-	return moveReachableFirst(ctx, keyspace.Target{
+	return moveReachableFirst(ctx, sess.ErrOut, keyspace.Target{
 		Endpoints: endpoints, Dial: NewPodDialer(sess, c.Namespace), TLS: credentials.TLS, Username: credentials.Username, Password: credentials.Password,
 	})
 }
 
 // moveReachableFirst rotates the endpoints so that the first one accepts connections, because a pod still appears
 // ready for a while after its node fails. If none is reachable, it returns the last dial error; gRPC would report only
-// a timeout.
-func moveReachableFirst(ctx context.Context, t keyspace.Target) (keyspace.Target, error) {
+// a timeout. Each attempt can take seconds, so it reports those that fail to progress.
+func moveReachableFirst(ctx context.Context, progress io.Writer, t keyspace.Target) (keyspace.Target, error) {
 	var lastErr error
 	for i, endpoint := range t.Endpoints {
 		endpointURL, err := url.Parse(endpoint)
@@ -69,7 +71,10 @@ func moveReachableFirst(ctx context.Context, t keyspace.Target) (keyspace.Target
 			t.Endpoints = slices.Concat(t.Endpoints[i:], t.Endpoints[:i])
 			return t, conn.Close()
 		}
-		lastErr = err
+		if lastErr = err; ctx.Err() == nil && i+1 < len(t.Endpoints) {
+			pod, _, _ := strings.Cut(endpointURL.Hostname(), ".")
+			fmt.Fprintf(progress, "%s does not answer. Trying the next member.\n", pod)
+		}
 	}
 	return t, lastErr
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/internal/explorer/keyspace"
@@ -20,9 +21,13 @@ func TestMemberOnFailedNodeComesLast(t *testing.T) {
 		conn, _ := net.Pipe()
 		return conn, nil
 	}
-	target, err := moveReachableFirst(t.Context(), keyspace.Target{Endpoints: []string{"https://demo-0:2379", "https://demo-1:2379"}, Dial: dial})
+	var progress strings.Builder
+	target, err := moveReachableFirst(t.Context(), &progress, keyspace.Target{Endpoints: []string{"https://demo-0:2379", "https://demo-1:2379"}, Dial: dial})
 	plugintest.Must(t, err)
 	if want := []string{"https://demo-1:2379", "https://demo-0:2379"}; !slices.Equal(target.Endpoints, want) {
 		t.Errorf("the endpoints are %v, want %v", target.Endpoints, want)
+	}
+	if want := "demo-0 does not answer. Trying the next member.\n"; progress.String() != want {
+		t.Errorf("the progress is %q, want %q", progress.String(), want)
 	}
 }
