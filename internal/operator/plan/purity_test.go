@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
+	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -27,10 +28,10 @@ func decideAndCheckPurity(t *testing.T, desired state.Desired, observation state
 	t.Helper()
 	clone := deepCopy(t, observation)
 	d := plan.Next(desired, observation)
-	if diff := cmp.Diff(clone, observation, cmpopts.EquateEmpty()); diff != "" {
+	if diff := semanticDiff(clone, observation); diff != "" {
 		t.Fatalf("Next modified the observation (-before +after):\n%s", diff)
 	}
-	if diff := cmp.Diff(d, plan.Next(desired, clone), cmpopts.EquateEmpty()); diff != "" {
+	if diff := semanticDiff(d, plan.Next(desired, clone)); diff != "" {
 		t.Fatalf("Next decided differently on equal arguments:\n%s", diff)
 	}
 	if d.Rule == "" || d.Reason == "" || d.Message == "" || (d.Action != nil) != (d.Outcome == plan.OutcomeAct) {
@@ -38,6 +39,14 @@ func decideAndCheckPurity(t *testing.T, desired state.Desired, observation state
 	}
 	requireFieldsMatchMessage(t, d)
 	return d
+}
+
+// semanticDiff treats nil and empty as equal. It calls cmp only for a difference, because cmp would take most of the stories' time.
+func semanticDiff(a, b any) string {
+	if equality.Semantic.DeepEqual(a, b) {
+		return ""
+	}
+	return cmp.Diff(a, b, cmpopts.EquateEmpty())
 }
 
 // requireFieldsMatchMessage verifies that programs find the same advice in a decision's fields as people do in its message.
@@ -65,7 +74,7 @@ func deepCopy(t *testing.T, observation state.Observation) state.Observation {
 	if err := json.Unmarshal(encoded, &clone); err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(observation, clone, cmpopts.EquateEmpty()); diff != "" {
+	if diff := semanticDiff(observation, clone); diff != "" {
 		t.Fatalf("the copy is incomplete:\n%s", diff)
 	}
 	return clone
