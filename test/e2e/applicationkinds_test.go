@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"os"
 	"regexp"
 	"strconv"
 	"strings"
@@ -82,12 +83,23 @@ func (a *application) startTraefik() {
 	// Without a default certificate, Traefik generates an RSA key for every change, which takes longer than the gaps to be measured.
 	defaults := a.writeFile("defaults.yml",
 		fmt.Sprintf("tls: {stores: {default: {defaultCertificate: {certFile: %[1]s/tls.crt, keyFile: %[1]s/tls.key}}}}", a.secretDir()))
-	a.start(a.name, append([]string{
+	args = append([]string{
 		testEnv.repoPath("bin", ".traefik", "bin", "traefik"), "--entrypoints.traefik.address=" + address, "--api.insecure", "--log.nocolor",
 		"--providers.providersThrottleDuration=100ms", "--global.checkNewVersion=false", "--global.sendAnonymousUsage=false",
 		"--providers.file.filename=" + defaults, "--providers.file.watch=false",
-	}, args...)...)
-	a.probeWatch("traefik/http/middlewares/"+a.name+"/addPrefix/prefix", "/probe-%s", readValue("http://"+address+"/api/http/middlewares/"+a.name+"@etcd"))
+	}, args...)
+	traefik, readSeen := a.start(a.name, args...), readValue("http://"+address+"/api/http/middlewares/"+a.name+"@etcd")
+	a.probeWatch("traefik/http/middlewares/"+a.name+"/addPrefix/prefix", "/probe-%s", readSeen)
+	// Traefik gives up for good if its first login times out, which happens on a busy machine.
+	eventually(a.t, longTimeout, a.name+" has connected", func(ctx context.Context) error {
+		if log, _ := os.ReadFile(a.logPath(a.name)); strings.Contains(string(log), "failed to Connect to KV store: context deadline exceeded") {
+			a.t.Logf("restarting %s, which logged:\n%s", a.name, log)
+			_ = traefik.Process.Kill()
+			_ = traefik.Wait()
+			traefik = a.start(a.name, args...)
+		}
+		return errorOf(readSeen(ctx))
+	})
 }
 
 // startSeaweedFS probes uploads of files that are small enough to be stored in etcd. SeaweedFS does not watch.
