@@ -122,7 +122,7 @@ func TestRevocationOfEmptyLease(t *testing.T) {
 func TestDeletionLogIsBounded(t *testing.T) {
 	var out strings.Builder
 	log := zap.New(zapcore.NewCore(zapcore.NewJSONEncoder(zapcore.EncoderConfig{}), zapcore.AddSync(&out), zap.WarnLevel))
-	d, writer := deletionLog{limiter: rate.NewLimiter(0, 1)}, &history.Writer{User: "a\n\u009b"}
+	d, writer := deletionLog{limiter: rate.NewLimiter(rate.Every(time.Hour), 1)}, &history.Writer{User: "a\n\u009b"}
 	for range 5 {
 		d.print(log, "", writer)
 	}
