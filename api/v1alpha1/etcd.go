@@ -18,7 +18,7 @@ type EtcdConfiguration struct {
 	// +kubebuilder:validation:Pattern=`^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$`
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule=`string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')`,message="spec.etcd.quotaBackend must be a whole number of bytes, with or without a suffix, such as 4Gi"
-	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$') || (quantity(string(self)).compareTo(quantity('16Mi')) >= 0 && quantity(string(self)).compareTo(quantity('128Gi')) <= 0)`,message="spec.etcd.quotaBackend must be between 16Mi and 128Gi, because larger databases take too long to copy and to open; store less data in one cluster"
+	// +kubebuilder:validation:XValidation:rule=`bytesBetween('16Mi', '128Gi')`,message="spec.etcd.quotaBackend must be between 16Mi and 128Gi, because larger databases take too long to copy and to open; store less data in one cluster"
 	// +optional
 	QuotaBackend *resource.Quantity `json:"quotaBackend,omitempty"`
 
@@ -62,7 +62,7 @@ type EtcdConfiguration struct {
 	// +kubebuilder:validation:Pattern=`^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$`
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule=`string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')`,message="spec.etcd.maxRequestBytes must be a whole number of bytes, with or without a suffix, such as 1536Ki"
-	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$') || (quantity(string(self)).compareTo(quantity('64Ki')) >= 0 && quantity(string(self)).compareTo(quantity('64Mi')) <= 0)`,message="spec.etcd.maxRequestBytes must be between 64Ki and 64Mi, because larger requests delay all others"
+	// +kubebuilder:validation:XValidation:rule=`bytesBetween('64Ki', '64Mi')`,message="spec.etcd.maxRequestBytes must be between 64Ki and 64Mi, because larger requests delay all others"
 	// +optional
 	MaxRequestBytes *resource.Quantity `json:"maxRequestBytes,omitempty"`
 

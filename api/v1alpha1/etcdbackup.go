@@ -133,7 +133,7 @@ type BackupTemplate struct {
 	// +kubebuilder:validation:Pattern=`^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$`
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule=`string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')`,message="maxBytesPerSecond must be a whole number of bytes, with or without a suffix, such as 64Mi"
-	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$') || (quantity(string(self)).compareTo(quantity('1Mi')) >= 0 && quantity(string(self)).compareTo(quantity('1Ti')) <= 0)`,message="maxBytesPerSecond must be between 1Mi and 1Ti, because etcd cannot reuse free pages while the database is read, so reading must not take too long"
+	// +kubebuilder:validation:XValidation:rule=`bytesBetween('1Mi', '1Ti')`,message="maxBytesPerSecond must be between 1Mi and 1Ti, because etcd cannot reuse free pages while the database is read, so reading must not take too long"
 	// +optional
 	MaxBytesPerSecond *resource.Quantity `json:"maxBytesPerSecond,omitempty"`
 

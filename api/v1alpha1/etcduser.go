@@ -121,7 +121,7 @@ type UserLimits struct {
 	// +kubebuilder:validation:Pattern=`^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$`
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule=`string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')`,message="spec.limits.writtenBytesPerSecond must be a whole number of bytes, with or without a suffix, such as 1Mi"
-	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$') || (quantity(string(self)).compareTo(quantity('1Ki')) >= 0 && quantity(string(self)).compareTo(quantity('1Gi')) <= 0)`,message="spec.limits.writtenBytesPerSecond must be between 1Ki and 1Gi; omit it for no limit"
+	// +kubebuilder:validation:XValidation:rule=`bytesBetween('1Ki', '1Gi')`,message="spec.limits.writtenBytesPerSecond must be between 1Ki and 1Gi; omit it for no limit"
 	// +optional
 	WrittenBytesPerSecond *resource.Quantity `json:"writtenBytesPerSecond,omitempty"`
 }

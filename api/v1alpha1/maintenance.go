@@ -67,7 +67,7 @@ type Defragmentation struct {
 	// +kubebuilder:validation:Pattern=`^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$`
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule=`string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')`,message="spec.maintenance.defragmentation.minFree must be a whole number of bytes, with or without a suffix, such as 100Mi"
-	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$') || (quantity(string(self)).compareTo(quantity('1Mi')) >= 0 && quantity(string(self)).compareTo(quantity('8Gi')) <= 0)`,message="spec.maintenance.defragmentation.minFree must be between 1Mi and 8Gi"
+	// +kubebuilder:validation:XValidation:rule=`bytesBetween('1Mi', '8Gi')`,message="spec.maintenance.defragmentation.minFree must be between 1Mi and 8Gi"
 	// +optional
 	MinFree *resource.Quantity `json:"minFree,omitempty"`
 

@@ -18,7 +18,7 @@ func constrainUpstreamTypes(root schema) {
 	constrainEnv(root, "spec.podTemplate.env", "use spec.etcd to configure etcd", "POD_NAME", "POD_NAMESPACE")
 	constrainEnv(root, "spec.jobs.env", "remove it", "POD_NAME", "POD_NAMESPACE", "JOB_UID")
 	constrainPod(root, "spec.podTemplate")
-	for _, job := range []string{"spec.job", "spec.template.job", "spec.backup.job", "spec.bootstrap.restore.job"} {
+	for _, job := range findFields(root, "spec", "job") {
 		constrainPod(root, job)
 		constrainMetadata(root, job+".metadata", ownKeys, identityKeys())
 		keepProperties(lookupField(root, job+".securityContext"), "runAsUser", "runAsGroup", "fsGroup", "fsGroupChangePolicy", "runAsNonRoot", "seccompProfile")
@@ -77,4 +77,18 @@ func lookupField(root schema, path string) schema {
 		root, _ = lookupPath(root, "properties", name).(schema)
 	}
 	return root
+}
+
+// findFields returns the paths of all fields with a name in the objects below path.
+func findFields(root schema, path, name string) []string {
+	var paths []string
+	properties, _ := lookupField(root, path)["properties"].(schema)
+	for child := range properties {
+		if child == name {
+			paths = append(paths, path+"."+child)
+		} else {
+			paths = append(paths, findFields(root, path+"."+child, name)...)
+		}
+	}
+	return paths
 }

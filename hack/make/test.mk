@@ -24,7 +24,8 @@ test: linux-check ## Run the short unit tests, the core API tests, and end-to-en
 
 .PHONY: test-ci
 test-ci: ## Run CI's additional stages: linters, API tests, simulator, the page in a browser, the promises on real kubelets; needs root
-	@$(call run_stages,lint test-api-short test-simulator-short test-fleet-short test-page test-kubernetes-storage test-embedded-nodes e2e-promises)
+	@$(call run_stages,lint test-api-short test-crds-oldest test-simulator-short test-fleet-short test-page test-kubernetes-storage \
+		test-embedded-nodes e2e-promises)
 
 # The stages on the left of the | mostly wait for Kubernetes, so those on the right run at the same time.
 .PHONY: test-all
@@ -71,6 +72,11 @@ test-api: $(gotestsum) kubernetes-programs ## Run the API tests, against a real 
 .PHONY: test-api-oldest
 test-api-oldest: $(gotestsum) kubernetes-oldest ## Run the API tests on the oldest supported release of Kubernetes
 	@$(throughput) KUBEBUILDER_ASSETS="$(CURDIR)/bin/kubernetes-oldest" $(GOTEST) -tags $(base_tags),envtest -count=1 -timeout 25m $(api_packages)
+
+# Older API servers estimate higher costs for validation rules, and may reject a CRD that newer ones accept.
+.PHONY: test-crds-oldest
+test-crds-oldest: $(gotestsum) kubernetes-oldest ## Install the CRDs on the oldest supported release of Kubernetes, and apply the samples
+	@KUBEBUILDER_ASSETS="$(CURDIR)/bin/kubernetes-oldest" $(GOTEST) -tags $(base_tags),envtest -count=1 -run '^TestSamples$$' ./test/api
 
 .PHONY: test-fleet
 test-fleet: $(gotestsum) kubernetes-programs ## Test operator processes with many simulated clusters; QUORATE_STORM_CLUSTERS=300 enlarges the storms

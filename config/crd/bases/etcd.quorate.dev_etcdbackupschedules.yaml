@@ -212,10 +212,9 @@ spec:
                         - message: spec.drill.storage.size must be at least 1Gi, because
                             etcd needs room for its write-ahead log and snapshots
                             in addition to the database, and at most 64Ti
-                          rule: '!string(self).matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$'')
-                            || (quantity(string(self)).compareTo(quantity(''1Gi''))
-                            >= 0 && quantity(string(self)).compareTo(quantity(''64Ti''))
-                            <= 0)'
+                          rule: string(self).matches('[eE]') || !isQuantity(string(self))
+                            || [quantity(string(self))].all(q, q.compareTo(quantity('1Gi'))
+                            >= 0 && q.compareTo(quantity('64Ti')) <= 0)
                       storageClassName:
                         description: 'Name of the StorageClass of the volumes. Default:
                           the same as in the source cluster.'
@@ -1116,14 +1115,14 @@ spec:
                             - message: 'memory must be at least 16Mi: 512 means bytes,
                                 and 512m thousandths of a byte; use Mi or Gi, such
                                 as 512Mi'
-                              rule: '!(''memory'' in self) || !string(self[''memory'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                              rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
                                 || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
                                 q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''16Mi''))
                                 >= 0)'
                             - message: 'ephemeral-storage must be at least 1Mi: 512
                                 means bytes, and 512m thousandths of a byte; use Mi
                                 or Gi, such as 512Mi'
-                              rule: '!(''ephemeral-storage'' in self) || !string(self[''ephemeral-storage'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                              rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
                                 || !isQuantity(string(self[''ephemeral-storage'']))
                                 || [quantity(string(self[''ephemeral-storage'']))].all(q,
                                 q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
@@ -1148,14 +1147,14 @@ spec:
                             - message: 'memory must be at least 1Mi: 512 means bytes,
                                 and 512m thousandths of a byte; use Mi or Gi, such
                                 as 512Mi'
-                              rule: '!(''memory'' in self) || !string(self[''memory'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                              rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
                                 || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
                                 q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
                                 >= 0)'
                             - message: 'ephemeral-storage must be at least 1Mi: 512
                                 means bytes, and 512m thousandths of a byte; use Mi
                                 or Gi, such as 512Mi'
-                              rule: '!(''ephemeral-storage'' in self) || !string(self[''ephemeral-storage'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                              rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
                                 || !isQuantity(string(self[''ephemeral-storage'']))
                                 || [quantity(string(self[''ephemeral-storage'']))].all(q,
                                 q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
@@ -1337,10 +1336,9 @@ spec:
                     - message: maxBytesPerSecond must be between 1Mi and 1Ti, because
                         etcd cannot reuse free pages while the database is read, so
                         reading must not take too long
-                      rule: '!string(self).matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$'')
-                        || (quantity(string(self)).compareTo(quantity(''1Mi'')) >=
-                        0 && quantity(string(self)).compareTo(quantity(''1Ti'')) <=
-                        0)'
+                      rule: string(self).matches('[eE]') || !isQuantity(string(self))
+                        || [quantity(string(self))].all(q, q.compareTo(quantity('1Mi'))
+                        >= 0 && q.compareTo(quantity('1Ti')) <= 0)
                   timeout:
                     description: |-
                       Time limit for the backup, including all attempts, such as 2h; between 1m and 240h.

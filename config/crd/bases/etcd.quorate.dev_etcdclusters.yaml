@@ -649,17 +649,115 @@ spec:
                                   type: string
                                 description: 'Annotations to add, at most 64. Default:
                                   none. The prefix etcd.quorate.dev/ is reserved.'
+                                maxProperties: 64
                                 type: object
+                                x-kubernetes-validations:
+                                - message: spec.bootstrap.from.job.metadata.annotations
+                                    must not set this name, which Quorate or Kubernetes
+                                    sets; choose another key
+                                  messageExpression: '''spec.bootstrap.from.job.metadata.annotations
+                                    must not set %s, which Quorate or Kubernetes sets;
+                                    choose another key''.format([self.filter(k, k
+                                    in [''app.kubernetes.io/name'', ''app.kubernetes.io/component'',
+                                    ''app.kubernetes.io/part-of'', ''app.kubernetes.io/managed-by'',
+                                    ''app.kubernetes.io/created-by'', ''kubectl.kubernetes.io/default-container'',
+                                    ''controller-revision-hash'', ''controller-uid'',
+                                    ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
+                                    || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
+                                    || k.startsWith(''batch.kubernetes.io/''))[0]])'
+                                  rule: '!self.exists(k, k in [''app.kubernetes.io/name'',
+                                    ''app.kubernetes.io/component'', ''app.kubernetes.io/part-of'',
+                                    ''app.kubernetes.io/managed-by'', ''app.kubernetes.io/created-by'',
+                                    ''kubectl.kubernetes.io/default-container'', ''controller-revision-hash'',
+                                    ''controller-uid'', ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
+                                    || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
+                                    || k.startsWith(''batch.kubernetes.io/''))'
+                                - message: spec.bootstrap.from.job.metadata.annotations
+                                    must not set this name, because such a key can
+                                    grant an identity; set it in spec.jobs.metadata
+                                    of the EtcdCluster
+                                  messageExpression: '''spec.bootstrap.from.job.metadata.annotations
+                                    must not set %s, because such a key can grant
+                                    an identity; set it in spec.jobs.metadata of the
+                                    EtcdCluster''.format([self.filter(k, (k.contains(''/'')
+                                    || k == ''aadpodidbinding'') && k != ''app.kubernetes.io/version''
+                                    && !(k == ''linkerd.io/inject'' && self[k] ==
+                                    ''disabled'') && !(k == ''sidecar.istio.io/inject''
+                                    && self[k] == ''false''))[0]])'
+                                  rule: '!self.exists(k, (k.contains(''/'') || k ==
+                                    ''aadpodidbinding'') && k != ''app.kubernetes.io/version''
+                                    && !(k == ''linkerd.io/inject'' && self[k] ==
+                                    ''disabled'') && !(k == ''sidecar.istio.io/inject''
+                                    && self[k] == ''false''))'
+                                - message: spec.bootstrap.from.job.metadata.annotations
+                                    must not set this name, which is no valid key;
+                                    use a name such as team or example.com/team
+                                  messageExpression: '''spec.bootstrap.from.job.metadata.annotations
+                                    must not set %s, which is no valid key; use a
+                                    name such as team or example.com/team''.format([self.filter(k,
+                                    !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))[0]])'
+                                  rule: '!self.exists(k, !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))'
                               labels:
                                 additionalProperties:
+                                  maxLength: 63
+                                  pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                   type: string
                                 description: |-
                                   Labels to add, at most 64. Default: none. The prefix etcd.quorate.dev/ is reserved, and so
                                   are app.kubernetes.io/name, component, part-of and managed-by.
+                                maxProperties: 64
                                 type: object
+                                x-kubernetes-validations:
+                                - message: spec.bootstrap.from.job.metadata.labels
+                                    must not set this name, which Quorate or Kubernetes
+                                    sets; choose another key
+                                  messageExpression: '''spec.bootstrap.from.job.metadata.labels
+                                    must not set %s, which Quorate or Kubernetes sets;
+                                    choose another key''.format([self.filter(k, k
+                                    in [''app.kubernetes.io/name'', ''app.kubernetes.io/component'',
+                                    ''app.kubernetes.io/part-of'', ''app.kubernetes.io/managed-by'',
+                                    ''app.kubernetes.io/created-by'', ''kubectl.kubernetes.io/default-container'',
+                                    ''controller-revision-hash'', ''controller-uid'',
+                                    ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
+                                    || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
+                                    || k.startsWith(''batch.kubernetes.io/''))[0]])'
+                                  rule: '!self.exists(k, k in [''app.kubernetes.io/name'',
+                                    ''app.kubernetes.io/component'', ''app.kubernetes.io/part-of'',
+                                    ''app.kubernetes.io/managed-by'', ''app.kubernetes.io/created-by'',
+                                    ''kubectl.kubernetes.io/default-container'', ''controller-revision-hash'',
+                                    ''controller-uid'', ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
+                                    || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
+                                    || k.startsWith(''batch.kubernetes.io/''))'
+                                - message: spec.bootstrap.from.job.metadata.labels
+                                    must not set this name, because such a key can
+                                    grant an identity; set it in spec.jobs.metadata
+                                    of the EtcdCluster
+                                  messageExpression: '''spec.bootstrap.from.job.metadata.labels
+                                    must not set %s, because such a key can grant
+                                    an identity; set it in spec.jobs.metadata of the
+                                    EtcdCluster''.format([self.filter(k, (k.contains(''/'')
+                                    || k == ''aadpodidbinding'') && k != ''app.kubernetes.io/version''
+                                    && !(k == ''linkerd.io/inject'' && self[k] ==
+                                    ''disabled'') && !(k == ''sidecar.istio.io/inject''
+                                    && self[k] == ''false''))[0]])'
+                                  rule: '!self.exists(k, (k.contains(''/'') || k ==
+                                    ''aadpodidbinding'') && k != ''app.kubernetes.io/version''
+                                    && !(k == ''linkerd.io/inject'' && self[k] ==
+                                    ''disabled'') && !(k == ''sidecar.istio.io/inject''
+                                    && self[k] == ''false''))'
+                                - message: spec.bootstrap.from.job.metadata.labels
+                                    must not set this name, which is no valid key;
+                                    use a name such as team or example.com/team
+                                  messageExpression: '''spec.bootstrap.from.job.metadata.labels
+                                    must not set %s, which is no valid key; use a
+                                    name such as team or example.com/team''.format([self.filter(k,
+                                    !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))[0]])'
+                                  rule: '!self.exists(k, !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))'
                             type: object
                           nodeSelector:
                             additionalProperties:
+                              maxLength: 63
+                              pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                               type: string
                             description: |-
                               Labels that a node must have for the pods to run on it. Default: those of the members,
@@ -684,38 +782,6 @@ spec:
                               CPU and memory of each container. Default: requests of 100m CPU and 128Mi
                               memory, and no limits.
                             properties:
-                              claims:
-                                description: |-
-                                  Claims lists the names of resources, defined in spec.resourceClaims,
-                                  that are used by this container.
-
-                                  This field depends on the
-                                  DynamicResourceAllocation feature gate.
-
-                                  This field is immutable. It can only be set for containers.
-                                items:
-                                  description: ResourceClaim references one entry
-                                    in PodSpec.ResourceClaims.
-                                  properties:
-                                    name:
-                                      description: |-
-                                        Name must match the name of one entry in pod.spec.resourceClaims of
-                                        the Pod where this field is used. It makes that resource available
-                                        inside a container.
-                                      type: string
-                                    request:
-                                      description: |-
-                                        Request is the name chosen for a request in the referenced claim.
-                                        If empty, everything from the claim is made available, otherwise
-                                        only the result of this request.
-                                      type: string
-                                  required:
-                                  - name
-                                  type: object
-                                type: array
-                                x-kubernetes-list-map-keys:
-                                - name
-                                x-kubernetes-list-type: map
                               limits:
                                 additionalProperties:
                                   anyOf:
@@ -734,14 +800,14 @@ spec:
                                 - message: 'memory must be at least 16Mi: 512 means
                                     bytes, and 512m thousandths of a byte; use Mi
                                     or Gi, such as 512Mi'
-                                  rule: '!(''memory'' in self) || !string(self[''memory'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                                  rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
                                     || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
                                     q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''16Mi''))
                                     >= 0)'
                                 - message: 'ephemeral-storage must be at least 1Mi:
                                     512 means bytes, and 512m thousandths of a byte;
                                     use Mi or Gi, such as 512Mi'
-                                  rule: '!(''ephemeral-storage'' in self) || !string(self[''ephemeral-storage'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                                  rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
                                     || !isQuantity(string(self[''ephemeral-storage'']))
                                     || [quantity(string(self[''ephemeral-storage'']))].all(q,
                                     q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
@@ -766,14 +832,14 @@ spec:
                                 - message: 'memory must be at least 1Mi: 512 means
                                     bytes, and 512m thousandths of a byte; use Mi
                                     or Gi, such as 512Mi'
-                                  rule: '!(''memory'' in self) || !string(self[''memory'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                                  rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
                                     || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
                                     q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
                                     >= 0)'
                                 - message: 'ephemeral-storage must be at least 1Mi:
                                     512 means bytes, and 512m thousandths of a byte;
                                     use Mi or Gi, such as 512Mi'
-                                  rule: '!(''ephemeral-storage'' in self) || !string(self[''ephemeral-storage'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                                  rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
                                     || !isQuantity(string(self[''ephemeral-storage'']))
                                     || [quantity(string(self[''ephemeral-storage'']))].all(q,
                                     q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
@@ -791,18 +857,6 @@ spec:
                               Profiles, SELinux options and supplemental groups always come from the members.
                               Default: the security context of the members.
                             properties:
-                              appArmorProfile:
-                                description: |-
-                                  appArmorProfile is the AppArmor options to use by the containers in this pod.
-                                  Note that this field cannot be set when spec.os.name is windows.
-                                properties:
-                                  localhostProfile:
-                                    type: string
-                                  type:
-                                    type: string
-                                required:
-                                - type
-                                type: object
                               fsGroup:
                                 description: |-
                                   A special supplemental group that applies to all containers in a pod.
@@ -871,47 +925,6 @@ spec:
                                 x-kubernetes-validations:
                                 - message: must be an integer
                                   rule: type(self) == int
-                              seLinuxChangePolicy:
-                                description: |-
-                                  seLinuxChangePolicy defines how the container's SELinux label is applied to all volumes used by the Pod.
-                                  It has no effect on nodes that do not support SELinux or to volumes does not support SELinux.
-                                  Valid values are "MountOption" and "Recursive".
-
-                                  "Recursive" means relabeling of all files on all Pod volumes by the container runtime.
-                                  This may be slow for large volumes, but allows mixing privileged and unprivileged Pods sharing the same volume on the same node.
-
-                                  "MountOption" mounts all eligible Pod volumes with `-o context` mount option.
-                                  This requires all Pods that share the same volume to use the same SELinux label.
-                                  It is not possible to share the same volume among privileged and unprivileged Pods.
-                                  Eligible volumes are in-tree FibreChannel and iSCSI volumes, and all CSI volumes
-                                  whose CSI driver announces SELinux support by setting spec.seLinuxMount: true in their
-                                  CSIDriver instance. Other volumes are always re-labelled recursively.
-
-                                  If not specified, "MountOption" is used.
-
-                                  This field affects only Pods that have SELinux label set, either in PodSecurityContext or in SecurityContext of all containers.
-
-                                  All Pods that use the same volume should use the same seLinuxChangePolicy, otherwise some pods can get stuck in ContainerCreating state.
-                                  Note that this field cannot be set when spec.os.name is windows.
-                                type: string
-                              seLinuxOptions:
-                                description: |-
-                                  The SELinux context to be applied to all containers.
-                                  If unspecified, the container runtime will allocate a random SELinux context for each
-                                  container.  May also be set in SecurityContext.  If set in
-                                  both SecurityContext and PodSecurityContext, the value specified in SecurityContext
-                                  takes precedence for that container.
-                                  Note that this field cannot be set when spec.os.name is windows.
-                                properties:
-                                  level:
-                                    type: string
-                                  role:
-                                    type: string
-                                  type:
-                                    type: string
-                                  user:
-                                    type: string
-                                type: object
                               seccompProfile:
                                 description: |-
                                   The seccomp options to use by the containers in this pod.
@@ -923,68 +936,6 @@ spec:
                                     type: string
                                 required:
                                 - type
-                                type: object
-                              supplementalGroups:
-                                description: |-
-                                  A list of groups applied to the first process run in each container, in
-                                  addition to the container's primary GID and fsGroup (if specified).  If
-                                  the SupplementalGroupsPolicy feature is enabled, the
-                                  supplementalGroupsPolicy field determines whether these are in addition
-                                  to or instead of any group memberships defined in the container image.
-                                  If unspecified, no additional groups are added, though group memberships
-                                  defined in the container image may still be used, depending on the
-                                  supplementalGroupsPolicy field.
-                                  Note that this field cannot be set when spec.os.name is windows.
-                                items:
-                                  format: int64
-                                  maximum: 9007199254740991
-                                  minimum: -9007199254740991
-                                  type: integer
-                                  x-kubernetes-validations:
-                                  - message: must be an integer
-                                    rule: type(self) == int
-                                type: array
-                                x-kubernetes-list-type: atomic
-                              supplementalGroupsPolicy:
-                                description: |-
-                                  Defines how supplemental groups of the first container processes are calculated.
-                                  Valid values are "Merge" and "Strict". If not specified, "Merge" is used.
-                                  (Alpha) Using the field requires the SupplementalGroupsPolicy feature gate to be enabled
-                                  and the container runtime must implement support for this feature.
-                                  Note that this field cannot be set when spec.os.name is windows.
-                                type: string
-                              sysctls:
-                                description: |-
-                                  Sysctls hold a list of namespaced sysctls used for the pod. Pods with unsupported
-                                  sysctls (by the container runtime) might fail to launch.
-                                  Note that this field cannot be set when spec.os.name is windows.
-                                items:
-                                  properties:
-                                    name:
-                                      type: string
-                                    value:
-                                      type: string
-                                  required:
-                                  - name
-                                  - value
-                                  type: object
-                                type: array
-                                x-kubernetes-list-type: atomic
-                              windowsOptions:
-                                description: |-
-                                  The Windows specific settings applied to all containers.
-                                  If unspecified, the options within a container's SecurityContext will be used.
-                                  If set in both SecurityContext and PodSecurityContext, the value specified in SecurityContext takes precedence.
-                                  Note that this field cannot be set when spec.os.name is linux.
-                                properties:
-                                  gmsaCredentialSpec:
-                                    type: string
-                                  gmsaCredentialSpecName:
-                                    type: string
-                                  hostProcess:
-                                    type: boolean
-                                  runAsUserName:
-                                    type: string
                                 type: object
                             type: object
                             x-kubernetes-validations:
@@ -1812,14 +1763,14 @@ spec:
                                 - message: 'memory must be at least 16Mi: 512 means
                                     bytes, and 512m thousandths of a byte; use Mi
                                     or Gi, such as 512Mi'
-                                  rule: '!(''memory'' in self) || !string(self[''memory'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                                  rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
                                     || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
                                     q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''16Mi''))
                                     >= 0)'
                                 - message: 'ephemeral-storage must be at least 1Mi:
                                     512 means bytes, and 512m thousandths of a byte;
                                     use Mi or Gi, such as 512Mi'
-                                  rule: '!(''ephemeral-storage'' in self) || !string(self[''ephemeral-storage'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                                  rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
                                     || !isQuantity(string(self[''ephemeral-storage'']))
                                     || [quantity(string(self[''ephemeral-storage'']))].all(q,
                                     q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
@@ -1844,14 +1795,14 @@ spec:
                                 - message: 'memory must be at least 1Mi: 512 means
                                     bytes, and 512m thousandths of a byte; use Mi
                                     or Gi, such as 512Mi'
-                                  rule: '!(''memory'' in self) || !string(self[''memory'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                                  rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
                                     || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
                                     q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
                                     >= 0)'
                                 - message: 'ephemeral-storage must be at least 1Mi:
                                     512 means bytes, and 512m thousandths of a byte;
                                     use Mi or Gi, such as 512Mi'
-                                  rule: '!(''ephemeral-storage'' in self) || !string(self[''ephemeral-storage'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                                  rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
                                     || !isQuantity(string(self[''ephemeral-storage'']))
                                     || [quantity(string(self[''ephemeral-storage'']))].all(q,
                                     q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
@@ -2542,10 +2493,9 @@ spec:
                       rule: string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')
                     - message: spec.etcd.maxRequestBytes must be between 64Ki and
                         64Mi, because larger requests delay all others
-                      rule: '!string(self).matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$'')
-                        || (quantity(string(self)).compareTo(quantity(''64Ki'')) >=
-                        0 && quantity(string(self)).compareTo(quantity(''64Mi''))
-                        <= 0)'
+                      rule: string(self).matches('[eE]') || !isQuantity(string(self))
+                        || [quantity(string(self))].all(q, q.compareTo(quantity('64Ki'))
+                        >= 0 && q.compareTo(quantity('64Mi')) <= 0)
                   quotaBackend:
                     anyOf:
                     - type: integer
@@ -2567,10 +2517,9 @@ spec:
                     - message: spec.etcd.quotaBackend must be between 16Mi and 128Gi,
                         because larger databases take too long to copy and to open;
                         store less data in one cluster
-                      rule: '!string(self).matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$'')
-                        || (quantity(string(self)).compareTo(quantity(''16Mi'')) >=
-                        0 && quantity(string(self)).compareTo(quantity(''128Gi''))
-                        <= 0)'
+                      rule: string(self).matches('[eE]') || !isQuantity(string(self))
+                        || [quantity(string(self))].all(q, q.compareTo(quantity('16Mi'))
+                        >= 0 && q.compareTo(quantity('128Gi')) <= 0)
                   snapshotCount:
                     description: |-
                       Number of committed entries after which etcd writes a snapshot of its state to disk;
@@ -2895,10 +2844,9 @@ spec:
                           rule: string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')
                         - message: spec.maintenance.defragmentation.minFree must be
                             between 1Mi and 8Gi
-                          rule: '!string(self).matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$'')
-                            || (quantity(string(self)).compareTo(quantity(''1Mi''))
-                            >= 0 && quantity(string(self)).compareTo(quantity(''8Gi''))
-                            <= 0)'
+                          rule: string(self).matches('[eE]') || !isQuantity(string(self))
+                            || [quantity(string(self))].all(q, q.compareTo(quantity('1Mi'))
+                            >= 0 && q.compareTo(quantity('8Gi')) <= 0)
                       schedule:
                         description: |-
                           When defragmentation may start: within one hour after each scheduled time. The syntax is that
@@ -3710,14 +3658,14 @@ spec:
                         - message: 'memory must be at least 16Mi: 512 means bytes,
                             and 512m thousandths of a byte; use Mi or Gi, such as
                             512Mi'
-                          rule: '!(''memory'' in self) || !string(self[''memory'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                          rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
                             || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
                             q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''16Mi''))
                             >= 0)'
                         - message: 'ephemeral-storage must be at least 1Mi: 512 means
                             bytes, and 512m thousandths of a byte; use Mi or Gi, such
                             as 512Mi'
-                          rule: '!(''ephemeral-storage'' in self) || !string(self[''ephemeral-storage'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                          rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
                             || !isQuantity(string(self[''ephemeral-storage''])) ||
                             [quantity(string(self[''ephemeral-storage'']))].all(q,
                             q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
@@ -3742,14 +3690,14 @@ spec:
                         - message: 'memory must be at least 1Mi: 512 means bytes,
                             and 512m thousandths of a byte; use Mi or Gi, such as
                             512Mi'
-                          rule: '!(''memory'' in self) || !string(self[''memory'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                          rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
                             || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
                             q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
                             >= 0)'
                         - message: 'ephemeral-storage must be at least 1Mi: 512 means
                             bytes, and 512m thousandths of a byte; use Mi or Gi, such
                             as 512Mi'
-                          rule: '!(''ephemeral-storage'' in self) || !string(self[''ephemeral-storage'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                          rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
                             || !isQuantity(string(self[''ephemeral-storage''])) ||
                             [quantity(string(self[''ephemeral-storage'']))].all(q,
                             q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
@@ -4344,10 +4292,9 @@ spec:
                     - message: spec.storage.size must be at least 1Gi, because etcd
                         needs room for its write-ahead log and snapshots in addition
                         to the database, and at most 64Ti
-                      rule: '!string(self).matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$'')
-                        || (quantity(string(self)).compareTo(quantity(''1Gi'')) >=
-                        0 && quantity(string(self)).compareTo(quantity(''64Ti''))
-                        <= 0)'
+                      rule: string(self).matches('[eE]') || !isQuantity(string(self))
+                        || [quantity(string(self))].all(q, q.compareTo(quantity('1Gi'))
+                        >= 0 && q.compareTo(quantity('64Ti')) <= 0)
                   storageClassName:
                     description: |-
                       Name of the StorageClass of the volumes. Default: the default StorageClass of the

@@ -782,14 +782,14 @@ spec:
                             - message: 'memory must be at least 16Mi: 512 means bytes,
                                 and 512m thousandths of a byte; use Mi or Gi, such
                                 as 512Mi'
-                              rule: '!(''memory'' in self) || !string(self[''memory'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                              rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
                                 || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
                                 q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''16Mi''))
                                 >= 0)'
                             - message: 'ephemeral-storage must be at least 1Mi: 512
                                 means bytes, and 512m thousandths of a byte; use Mi
                                 or Gi, such as 512Mi'
-                              rule: '!(''ephemeral-storage'' in self) || !string(self[''ephemeral-storage'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                              rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
                                 || !isQuantity(string(self[''ephemeral-storage'']))
                                 || [quantity(string(self[''ephemeral-storage'']))].all(q,
                                 q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
@@ -814,14 +814,14 @@ spec:
                             - message: 'memory must be at least 1Mi: 512 means bytes,
                                 and 512m thousandths of a byte; use Mi or Gi, such
                                 as 512Mi'
-                              rule: '!(''memory'' in self) || !string(self[''memory'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                              rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
                                 || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
                                 q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
                                 >= 0)'
                             - message: 'ephemeral-storage must be at least 1Mi: 512
                                 means bytes, and 512m thousandths of a byte; use Mi
                                 or Gi, such as 512Mi'
-                              rule: '!(''ephemeral-storage'' in self) || !string(self[''ephemeral-storage'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                              rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
                                 || !isQuantity(string(self[''ephemeral-storage'']))
                                 || [quantity(string(self[''ephemeral-storage'']))].all(q,
                                 q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))

@@ -128,10 +128,9 @@ spec:
                       rule: string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')
                     - message: spec.limits.writtenBytesPerSecond must be between 1Ki
                         and 1Gi; omit it for no limit
-                      rule: '!string(self).matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$'')
-                        || (quantity(string(self)).compareTo(quantity(''1Ki'')) >=
-                        0 && quantity(string(self)).compareTo(quantity(''1Gi'')) <=
-                        0)'
+                      rule: string(self).matches('[eE]') || !isQuantity(string(self))
+                        || [quantity(string(self))].all(q, q.compareTo(quantity('1Ki'))
+                        >= 0 && q.compareTo(quantity('1Gi')) <= 0)
                 type: object
               permissions:
                 description: |-
