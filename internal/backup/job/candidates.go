@@ -24,7 +24,7 @@ type candidate struct {
 	problem error
 	// archivedUntil is the end of its timeline's archive, or zero if that is not after the backup.
 	archivedUntil time.Time
-	// fork is set if this is no stored backup, but the first state of a timeline that has none. Name is then that of the
+	// fork is set if this is no stored backup, but the first state of a timeline. Name is then that of the
 	// backup from which the state is merged.
 	fork *fork
 }

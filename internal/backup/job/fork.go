@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/timeline"
 )
 
-// fork derives the first state of a timeline from its parent. It stands in for the first backup after a restore.
+// fork derives the first state of a timeline from its parent. It is the base of the states between a restore and the next backup.
 type fork struct {
 	timeline etcd.ClusterID
 	parent   candidate
@@ -48,14 +48,15 @@ func (found view) findWithoutBase(after time.Time) (ids []etcd.ClusterID) {
 	return ids
 }
 
-// addForks adds the first state of each timeline that has no backup, is later than the backups that the selection allows, and
-// can be continued exactly. checkNoTimelineWithoutBase reports the others.
+// addForks adds the first state of each timeline that has none of the backups that the selection allows, is later than those, and
+// can be continued exactly. checkNoTimelineWithoutBase reports the timelines that remain without any backup.
 func (r Reader) addForks(ctx context.Context, s backupformat.Selection, found *view) error {
 	var newest time.Time
-	if heads := filterByMoment(s, found.backups).heads(); len(heads) > 0 {
+	allowed := view{backups: filterByMoment(s, found.backups), segments: found.segments}
+	if heads := allowed.backups.heads(); len(heads) > 0 {
 		newest = heads[0].CreatedAt
 	}
-	for _, id := range found.findWithoutBase(newest) {
+	for _, id := range allowed.findWithoutBase(newest) {
 		if c, err := r.findFork(ctx, *found, id); err == nil {
 			found.backups = append(found.backups, c)
 		} else if ReasonOf(err) != backupformat.NotArchived {

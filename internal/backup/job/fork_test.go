@@ -61,6 +61,26 @@ func TestRecoveryAcrossFork(t *testing.T) {
 	parent.wantRevision(repeated, 110)
 }
 
+// TestMomentSurvivesFirstBackupOfFork covers a second restore soon after the first. Its moment is chosen before the first backup of
+// the new timeline ends, and is read after that.
+func TestMomentSurvivesFirstBackupOfFork(t *testing.T) {
+	parent := newArchived(t)
+	parent.selector.NewCluster = ""
+	parent.saveBase(10, 2, 10)
+	parent.putSegments(10, 15, 20)
+	child := parent.restoredTo(0xa2, 17, 100)
+	child.putSegments(100, 105, 110)
+	parent.wantRevision(parent.at(atSecond(105)), 105)
+
+	first := child.saveBase(110, 110, 110)
+	parent.wantRevision(parent.at(atSecond(105)), 105)
+	parent.wantRevision(parent.revision(103), 103)
+	parent.wantRevision(parent.revision(19), 19)
+	if fetched := parent.wantRevision(parent.selector, 110); fetched.Manifest.Name != first.Name {
+		t.Errorf("the newest state is restored from %s, want %s", fetched.Manifest.Name, first.Name)
+	}
+}
+
 // TestForkKeepsItsUsers verifies that a deletion of users stays undone, although it has a higher revision than the fork's users.
 func TestForkKeepsItsUsers(t *testing.T) {
 	putUsers := func(a archived, revision, second int64, users string) {
