@@ -53,13 +53,13 @@ type loopbackNetwork struct {
 }
 
 var reservedNetwork = sync.OnceValue(func() loopbackNetwork {
-	for i := 20; i < 40; i++ {
+	for i := 220; i < 240; i++ { // The real members of other packages use 127.16 to 127.216, and the fleet those from 127.241.
 		prefix := fmt.Sprintf("127.%d", i)
 		if listener, err := net.Listen("tcp", net.JoinHostPort(prefix+".0.1", fmt.Sprint(memberapi.Port))); err == nil {
 			return loopbackNetwork{prefix: prefix, reservation: listener}
 		}
 	}
-	panic("other processes have reserved all loopback networks from 127.20 to 127.39")
+	panic("other processes have reserved all loopback networks from 127.220 to 127.239")
 })
 
 // startFakeAgent serves the agent protocol with the cluster's member certificate.
