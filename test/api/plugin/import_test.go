@@ -51,6 +51,9 @@ func TestPluginImport(t *testing.T) {
 	c.startFakeOperator(func(o *v1alpha1.EtcdCluster) bool {
 		before := o.Status.Move
 		o.Status.Move = playMove(t, o, source, hangs.Load())
+		if o.Status.Move != nil && o.Status.Move.Phase == v1alpha1.MoveOpen {
+			o.Status.ClusterID = "9b0e8d810384b93e" // An open cluster has formed, even while status.move remains.
+		}
 		return !reflect.DeepEqual(before, o.Status.Move)
 	})
 	hangs.Store(true)
