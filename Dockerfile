@@ -1,6 +1,6 @@
 # One file, four images:
 #   docker build --target operator .
-#   docker build --target member --build-arg ETCD_VERSION=3.7.3 .
+#   docker build --target member --build-arg ETCD_VERSION=3.7.5 .
 #   docker build --target backup .
 #   docker build --target explorer .
 # `make docker-images` builds all; `make images` builds the same without Docker.
@@ -37,7 +37,7 @@ RUN --mount=type=cache,target=/root/.cache/go-build go build -trimpath -ldflags 
 # Any etcd release of a line that hack/etcd has a go.mod for, or of the root's.
 FROM source AS build-member
 COPY hack/etcd/ hack/etcd/
-ARG ETCD_VERSION=3.7.3
+ARG ETCD_VERSION=3.7.5
 RUN --mount=type=cache,target=/root/.cache/go-build hack/etcd/build.sh "${ETCD_VERSION}" /out/member -trimpath -ldflags "${LDFLAGS}"
 
 # Static, without a shell. The user is numeric: runAsNonRoot cannot check a name.
