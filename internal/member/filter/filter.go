@@ -12,7 +12,6 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/server/v3/etcdserver"
 	"golang.org/x/sync/semaphore"
-	"golang.org/x/time/rate"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -69,8 +68,7 @@ type Filter struct {
 
 	watchSearch watchSearch
 
-	writers     writeRecord
-	deletionLog deletionLog
+	writers writeRecord
 
 	sweptVersion etcd.AuthVersion // used only by Sweep
 }
@@ -99,7 +97,6 @@ func New(server *etcdserver.EtcdServer, config Config) *Filter {
 	f.watchSearch.turn = semaphore.NewWeighted(1)
 	f.callerMemory = max(config.CallerMemory, 8*int64(server.Cfg.MaxRequestBytes))
 	f.watchSearch.index.maxBytes = int(f.callerMemory / 2)
-	f.deletionLog.limiter = rate.NewLimiter(1, 100)
 	f.SetTokenKey(config.TokenKey)
 	return f
 }

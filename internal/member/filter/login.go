@@ -41,6 +41,9 @@ func (f *Filter) serveLogin(r *request, login *pb.AuthenticateRequest) (*pb.Auth
 	}
 	verified, err := f.checkPassword(login.Name, login.Password)
 	if login.Password = ""; err != nil {
+		if errors.Is(err, rpctypes.ErrGRPCAuthFailed) || errors.Is(err, auth.ErrNoPasswordUser) {
+			f.etcd.Logger().Warn("a login has failed", zap.String("user", bounds.Truncate(login.Name, maxLabelBytes)), zap.Stringer("address", r.caller.conn.IP()))
+		}
 		return nil, err
 	}
 	r.caller.conn.SetUser(verified.user)
@@ -70,7 +73,6 @@ func (f *Filter) checkPassword(user, password string) (claims, error) {
 	case found.noPassword:
 		return claims{}, auth.ErrNoPasswordUser
 	case bcrypt.CompareHashAndPassword([]byte(found.passwordHash), []byte(password)) != nil:
-		f.etcd.Logger().Warn("a login has failed", zap.String("user", bounds.Truncate(user, maxLabelBytes)))
 		return claims{}, rpctypes.ErrGRPCAuthFailed
 	default:
 		return claims{issued: time.Now(), revision: all.revision, password: found.password, user: user}, nil

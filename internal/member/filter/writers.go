@@ -3,12 +3,10 @@ package filter
 import (
 	"context"
 	"errors"
-	"sync/atomic"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.uber.org/zap"
-	"golang.org/x/time/rate"
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/lib/history"
@@ -16,8 +14,11 @@ import (
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
-// minLoggedDeletion is the number of keys from which a deletion is logged.
-const minLoggedDeletion = 100
+const (
+	// LargeDeletionMessage is logged for each deletion of at least minLoggedDeletion keys. The log's rate limit must never drop it.
+	LargeDeletionMessage = "a client has deleted many keys"
+	minLoggedDeletion    = 100
+)
 
 // effect is what a request has changed. revision is 0 if it has changed no key: its response then has the revision of another write.
 type effect struct {
@@ -113,7 +114,7 @@ func (f *Filter) recordEffect(c *caller, e effect) {
 	w := newWrite(e.revision, c.writerName(), c.conn.IP())
 	w.revokedLease = e.revokedLease
 	if f.writers.add(w, e.deleted, e.scope); e.deleted >= minLoggedDeletion {
-		f.deletionLog.print(f.etcd.Logger(), "a client has deleted many keys", w.toWriter(), zap.Int64("revision", e.revision), zap.Int64("count", e.deleted))
+		f.etcd.Logger().Warn(LargeDeletionMessage, append(w.logFields(), zap.Int64("revision", e.revision), zap.Int64("count", e.deleted))...)
 	}
 }
 
@@ -121,7 +122,7 @@ func (f *Filter) recordEffect(c *caller, e effect) {
 func (f *Filter) logUnconfirmedDeletion(r *request, err error) {
 	if deletion, _ := r.message.(*pb.DeleteRangeRequest); len(deletion.GetRangeEnd()) > 0 && (r.ctx.Err() != nil || errors.Is(err, rpctypes.ErrGRPCTimeout)) {
 		w := newWrite(0, r.caller.writerName(), r.caller.conn.IP())
-		f.deletionLog.print(f.etcd.Logger(), "the deletion of a range has timed out or was canceled, and may still be applied", w.toWriter())
+		f.etcd.Logger().Warn("the deletion of a range has timed out or was canceled, and may still be applied", w.logFields()...)
 	}
 }
 
@@ -133,24 +134,14 @@ func (c *caller) writerName() string {
 	return c.name
 }
 
-// deletionLog bounds the log entries about deletions. They never have keys, because more people can read a log.
-type deletionLog struct {
-	limiter *rate.Limiter
-	omitted atomic.Int64 // since the last entry
-}
-
-func (d *deletionLog) print(log *zap.Logger, message string, w *history.Writer, fields ...zap.Field) {
-	if !d.limiter.Allow() {
-		d.omitted.Add(1)
-		return
+// logFields names a writer. A log entry never has keys, because more people can read a log.
+func (w *write) logFields() []zap.Field {
+	writer := w.toWriter()
+	fields := []zap.Field{zap.String("user", history.FormatUser(writer.User))}
+	if writer.Address.IsValid() {
+		fields = append(fields, zap.Stringer("address", writer.Address))
 	}
-	if fields = append(fields, zap.String("user", history.FormatUser(w.User))); w.Address.IsValid() {
-		fields = append(fields, zap.Stringer("address", w.Address))
-	}
-	if omitted := d.omitted.Swap(0); omitted > 0 {
-		fields = append(fields, zap.Int64("omitted-entries", omitted))
-	}
-	log.Warn(message, fields...)
+	return fields
 }
 
 // ListWriters serves history.WritersMethod. It names a writer only if the revision has changed a key that the caller may read.

@@ -15,9 +15,7 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
-	"golang.org/x/time/rate"
 
-	"github.com/quorate/quorate/internal/lib/history"
 	"github.com/quorate/quorate/internal/lib/records"
 	"github.com/quorate/quorate/internal/member/clientconn"
 )
@@ -119,17 +117,12 @@ func TestRevocationOfEmptyLease(t *testing.T) {
 	})
 }
 
-func TestDeletionLogIsBounded(t *testing.T) {
+func TestDeletionLogQuotesUser(t *testing.T) {
 	var out strings.Builder
 	log := zap.New(zapcore.NewCore(zapcore.NewJSONEncoder(zapcore.EncoderConfig{}), zapcore.AddSync(&out), zap.WarnLevel))
-	d, writer := deletionLog{limiter: rate.NewLimiter(rate.Every(time.Hour), 1)}, &history.Writer{User: "a\n\u009b"}
-	for range 5 {
-		d.print(log, "", writer)
-	}
-	d.limiter.SetLimit(rate.Inf)
-	d.print(log, "", writer)
-	const user = `{"user":"\"a\\n\\u009b\""`
-	if want := user + "}\n" + user + `,"omitted-entries":4}` + "\n"; out.String() != want {
+	w := newWrite(2, "a\n\u009b", netip.Addr{})
+	log.Warn("", w.logFields()...)
+	if want := `{"user":"\"a\\n\\u009b\""}` + "\n"; out.String() != want {
 		t.Errorf("got %s, want %s", out.String(), want)
 	}
 }
