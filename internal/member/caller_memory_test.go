@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"strings"
@@ -76,6 +77,7 @@ func TestCallerMemory(t *testing.T) {
 	for name, test := range map[string]func(*sharedMember){
 		"connections": (*sharedMember).testConnections, "streams without a user": (*sharedMember).testStreamsWithoutUser,
 		"body behind HTTP": (*sharedMember).testBodyBehindHTTP, "compression": (*sharedMember).testCompression,
+		"token headers": (*sharedMember).testTokenHeaders, "elements": (*sharedMember).testElementsAreCharged,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -92,6 +94,8 @@ type pathClient struct {
 	tls   *tls.Config
 	http  *http.Client
 	grpc  *grpc.ClientConn
+	// header is added to each post.
+	header http.Header
 }
 
 func (m *sharedMember) connect(path clientPath, name, token string) *pathClient {
@@ -130,6 +134,7 @@ func (c *pathClient) withToken(ctx context.Context) context.Context {
 func (c *pathClient) post(ctx context.Context, path string, body io.Reader) (*http.Response, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, c.m.clientURL()+path, body)
 	must(c.m.t, err)
+	maps.Copy(request.Header, c.header)
 	if c.token != "" {
 		request.Header.Set("Authorization", c.token)
 	}
@@ -348,6 +353,34 @@ func (m *sharedMember) testCompression() {
 		}
 	}
 	m.t.Error("compressed messages are not charged with their full size")
+}
+
+// testTokenHeaders verifies that each header from which etcd's gateway takes a token leads to the share of its user.
+func (m *sharedMember) testTokenHeaders() {
+	for _, header := range []string{"Grpc-Metadata-Token", "Grpc-Metadata-Authorization"} {
+		ctx, cancel := context.WithCancel(m.ctx)
+		c := m.connect(clientPaths["JSON over HTTP2"], "", "")
+		c.header = http.Header{header: {m.logInOnce("blue")}}
+		for first, opened := "", 0; !strings.Contains(first, shareIsFull); opened++ {
+			if first, _ = c.watch(ctx, "/blue/k"); opened > testShare/(32<<10) || strings.Contains(first, "canceled") {
+				m.t.Fatalf("%s: stream %d has %s", header, opened, first)
+			}
+		}
+		if m.connectAs(clientPaths["JSON"], "blue").canWatch("/blue/k") {
+			m.t.Errorf("%s has a share of its own", header)
+		}
+		cancel()
+		m.awaitEmptyShare(clientPaths["JSON"])
+	}
+}
+
+// testElementsAreCharged sends transactions that are small only until they are decoded.
+func (m *sharedMember) testElementsAreCharged() {
+	const elements = 100_000
+	m.requireRefused(shareIsFull, m.invoke(m.blue, "/etcdserverpb.KV/Txn", rawMessage(repeated(elements, rawField(1))...)))
+	web := m.webClient("blue")
+	web.logIn("blue")
+	web.requireRefusal("/v3/kv/txn", `{"compare":[`+strings.Repeat("{},", elements)+`{"target":"not decoded"}]}`, shareIsFull)
 }
 
 // dialIdle opens a connection that has been served once. It returns nil if the member closes it.

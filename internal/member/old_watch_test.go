@@ -218,15 +218,12 @@ func testChargedOldWatch(t *testing.T, m *sharedMember, early *clientv3.Client) 
 			t.Errorf("got %v, %v", responses, err)
 		}
 	}
-	before, start := m.readBlockingSeconds("early"), time.Now()
+	before := m.readBlockingSeconds("early")
 	countScans := func() float64 { return (m.readBlockingSeconds("early") - before) / oldScanSeconds }
 	for i := 0; countScans() < 3.5; i++ {
 		if watch(); i == 20 {
 			t.Fatalf("%d watches are charged for %.1f scans", i, countScans())
 		}
-	}
-	if elapsed := time.Since(start).Seconds(); elapsed < 3*20*oldScanSeconds-1 { // the price of three scans, less the burst
-		t.Errorf("four scans took only %.2f s", elapsed)
 	}
 	const together = 40
 	before = m.readBlockingSeconds("early")

@@ -1,11 +1,9 @@
 package member
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -16,44 +14,19 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-const shareExceeded, blocksTooLong = "used up its share", "would delay all writes"
-
-// TestTimeShare verifies that a user gets a share of the apply loop, and that only its own costly requests wait for it.
+// TestTimeShare verifies that the writes of others do not wait for the queue of one user's costly requests, and that none of them fails.
 func TestTimeShare(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]func(*testing.T, *sharedMember){
-		"parallel transactions": testParallelTransactions,
-		"user in debt":          testUserInDebt,
-		"large lease":           testLargeLease,
+		"costly comparisons":     testCostlyComparisons,
+		"deletions without read": testDeletionsWithoutRead,
+		"large lease":            testLargeLease,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			test(t, newSharedMember(t))
 		})
 	}
-}
-
-// TestShareWithoutLeader verifies that a put with a lease does not hold its user's share while the leader is unreachable.
-func TestShareWithoutLeader(t *testing.T) {
-	t.Parallel()
-	pods := newFormedCluster(t, 2, withCheapPasswords, withSettings("backend-batch-limit=1"))
-	m := &sharedMember{pod: pods[0], ctx: t.Context(), root: pods[0].etcd()}
-	m.enablePasswords()
-	blue := m.addUser("blue")
-	batch := leasedPuts("/blue/", 16, m.grantLease(blue))[0]
-	must(t, pods[1].stop())
-	waitFor(t, "the end of the quorum", func() bool { return m.report().Etcd.Leader == 0 })
-	ctx, cancel := context.WithTimeout(m.ctx, time.Second)
-	defer cancel()
-	var senders sync.WaitGroup
-	for range 2 {
-		senders.Go(func() {
-			if err := tryOp(ctx, blue, batch); strings.Contains(fmt.Sprint(err), shareExceeded) {
-				t.Error(err)
-			}
-		})
-	}
-	senders.Wait()
 }
 
 // compareLargeValue returns a transaction that writes nothing, and decodes count times a value of about a megabyte in the apply loop.
@@ -84,95 +57,56 @@ func (m *sharedMember) newLeaseWithKeys(prefix string, count int) int64 {
 	return lease
 }
 
-// requireDebt repeats a request until it is refused because the user has spent its share.
-func (m *sharedMember) requireDebt(send func(context.Context) error) {
+// requireOvertaken sends many costly transactions at once, and then each of the cheap writes, which must finish before most of them.
+func (m *sharedMember) requireOvertaken(client *clientv3.Client, user string, costly clientv3.Op, cheap ...func() error) {
 	m.t.Helper()
-	waitFor(m.t, "the end of the share", func() bool {
-		ctx, cancel := context.WithTimeout(m.ctx, 400*time.Millisecond)
-		defer cancel()
-		return strings.Contains(fmt.Sprint(send(ctx)), shareExceeded)
-	})
-}
-
-// keepSending repeats an operation from several goroutines, until stop is called.
-func (m *sharedMember) keepSending(client *clientv3.Client, op clientv3.Op, parallel int) (stop func()) {
-	ctx, cancel := context.WithCancel(m.ctx)
-	var senders sync.WaitGroup
-	for range parallel {
-		senders.Go(func() {
-			for ctx.Err() == nil {
-				_ = tryOp(ctx, client, op)
-			}
-		})
-	}
-	return func() { cancel(); senders.Wait() }
-}
-
-func testParallelTransactions(t *testing.T, m *sharedMember) {
-	const count = 100
-	costly, e := m.compareLargeValue("/blue/k", 50), m.member.View().Server.Server
-	before := e.CommittedIndex()
-	var applied, refused atomic.Uint64
-	var senders sync.WaitGroup
+	count, requests := 30+4*len(cheap), `quorate_member_user_requests_total{user="`+user+`"}`
+	before := m.readMetric(requests)
+	var finished atomic.Int64
+	var senders errgroup.Group
 	for range count {
-		senders.Go(func() {
-			ctx, cancel := context.WithTimeout(m.ctx, 6*time.Second)
-			defer cancel()
-			if err := tryOp(ctx, m.blue, costly); strings.Contains(fmt.Sprint(err), shareExceeded) {
-				refused.Add(1)
-			} else if err == nil {
-				applied.Add(1)
-			}
-		})
+		senders.Go(func() error { defer finished.Add(1); return m.do(client, costly)() })
 	}
-	senders.Wait()
-	if proposed := e.CommittedIndex() - before; applied.Load() == 0 || refused.Load() < count/2 || proposed > count-refused.Load() {
-		t.Errorf("of %d transactions, %d were applied, %d refused and %d proposed", count, applied.Load(), refused.Load(), proposed)
+	waitFor(m.t, "the costly requests", func() bool { return m.readMetric(requests) >= before+float64(count) && finished.Load() > 0 })
+	for _, write := range cheap {
+		must(m.t, write())
 	}
-	// With a long deadline, it waits. On a starved machine, its reads can then take too long.
-	if err := m.do(m.blue, costly)(); err != nil && !strings.Contains(err.Error(), blocksTooLong) {
-		t.Error(err)
+	if finished.Load() >= int64(count-2) {
+		m.t.Errorf("the cheap writes have waited for all %d costly ones", count)
 	}
+	must(m.t, senders.Wait())
+}
 
+func testCostlyComparisons(t *testing.T, m *sharedMember) {
+	busy := m.addUser("busy") // The metrics of a name are shared with parallel tests.
+	costly, lease := m.compareLargeValue("/busy/k", 200), m.grantLease(busy)
+	m.requireOvertaken(busy, "busy", costly,
+		m.do(m.green, clientv3.OpPut("/green/k", "v")),
+		m.do(busy, clientv3.OpPut("/busy/heartbeat", "v", clientv3.WithLease(clientv3.LeaseID(lease)))),
+		m.do(busy, clientv3.OpDelete("/busy/none/", clientv3.WithPrefix())),
+		func() error {
+			_, err := v3lockpb.NewLockClient(busy.ActiveConnection()).Lock(m.ctx, &v3lockpb.LockRequest{Name: []byte("/busy/lock"), Lease: lease})
+			return err
+		})
 	must(t, m.do(m.root, costly)())
-	if charged := m.readMetric(`quorate_member_user_blocking_seconds_total{user="root"}`); charged != 0 {
+	if charged := m.readBlockingSeconds("root"); charged != 0 {
 		t.Errorf("root is charged %f seconds", charged)
 	}
 }
 
-func testUserInDebt(t *testing.T, m *sharedMember) {
-	tooLong, lease := m.compareLargeValue("/blue/k", 1000), m.grantLease(m.blue)
-	m.requireRefused(blocksTooLong, m.do(m.blue, tooLong))
-
-	// From here on, a request of blue that takes part in the share waits for seconds.
-	defer m.keepSending(m.blue, tooLong, 1)()
-	m.requireDebt(func(ctx context.Context) error {
-		return tryOp(ctx, m.blue, clientv3.OpDelete("/blue/none/", clientv3.WithPrefix()))
-	})
-	m.requireDebt(func(ctx context.Context) error {
-		_, err := v3lockpb.NewLockClient(m.blue.ActiveConnection()).Lock(ctx, &v3lockpb.LockRequest{Name: []byte("/blue/lock"), Lease: lease})
-		return err
-	})
-	swap := clientv3.OpTxn([]clientv3.Cmp{clientv3.Compare(clientv3.ModRevision("/blue/a"), ">", 0)},
-		[]clientv3.Op{clientv3.OpPut("/blue/a", "v")}, []clientv3.Op{clientv3.OpGet("/blue/a")})
-	for range 50 {
-		for _, simple := range []clientv3.Op{clientv3.OpPut("/blue/a", "v"), swap, clientv3.OpGet("/blue/a", clientv3.WithPrefix()), clientv3.OpDelete("/blue/a")} {
-			must(t, m.do(m.blue, simple)())
-		}
-		m.succeed(m.blue.KeepAliveOnce(m.ctx, clientv3.LeaseID(lease)))
-		must(t, m.do(m.green, clientv3.OpDelete("/green/", clientv3.WithPrefix()))())
+func testDeletionsWithoutRead(t *testing.T, m *sharedMember) {
+	writer := m.addUser("writer")
+	m.succeed(m.root.RoleGrantPermission(m.ctx, "writer", "/writer/", "/writer0", clientv3.PermissionType(clientv3.PermWrite)))
+	m.succeed(m.root.Revoke(m.ctx, clientv3.LeaseID(m.newLeaseWithKeys("/writer/", 30_000))))
+	m.requireRefused("permission denied", m.do(writer, clientv3.OpGet("/writer/k")))
+	m.requireOvertaken(writer, "writer", txnOf(repeated(8, clientv3.OpDelete("/writer/", clientv3.WithPrefix()))...), m.do(m.green, clientv3.OpPut("/green/k", "v")))
+	if m.readBlockingSeconds("writer") == 0 {
+		t.Error("the deletions are free")
 	}
-	m.succeed(m.blue.Revoke(m.ctx, clientv3.LeaseID(lease)))
 }
 
 func testLargeLease(_ *testing.T, m *sharedMember) {
-	blueLease, greenLease := m.newLeaseWithKeys("/blue/", 30_000), m.newLeaseWithKeys("/green/", 30_000)
-	m.requireRefused(blocksTooLong, m.do(m.blue, leasedPuts("/blue/", 100, blueLease)[0]))
-
-	// Small transactions look their lease up only now and then.
-	batch := leasedPuts("/green/", 8, greenLease)[0]
-	defer m.keepSending(m.green, batch, 3)() // These have no deadline, so they are measured also on a busy machine.
-	m.requireDebt(func(ctx context.Context) error { return tryOp(ctx, m.green, batch) })
+	m.requireRefused("would delay all writes", m.do(m.blue, txnOf(leasedPuts("/blue/", 1000, m.newLeaseWithKeys("/blue/", 60_000))...)))
 }
 
 // TestOrdinaryBatches verifies that a user other than root can send what applications send.
@@ -195,7 +129,6 @@ func TestOrdinaryBatches(t *testing.T) {
 		{"100 nested compare-and-swaps", txnOf(swaps...)},
 		{"10 nested operations behind one leader key", txnOf(guarded[:10]...)},
 		{"a put and 100 lists", txnOf(append(lists, clientv3.OpPut("/blue/k", "v"))...)},
-		{"100 puts on a lease with 200 keys", leasedPuts("/blue/more/", 100, m.newLeaseWithKeys("/blue/leased/", 200))[0]},
 	} {
 		start := time.Now()
 		if err := m.do(m.blue, c.txn)(); err != nil {

@@ -47,11 +47,7 @@ const (
 // Conn is a client's connection, below TLS. Its methods are safe for concurrent use once Table.Establish has returned.
 type Conn struct {
 	net.Conn
-	// LastToken spares the request filter from verifying the same token for each call.
-	LastToken atomic.Pointer[Token]
-
 	table   *Table
-	id      string
 	opened  time.Time
 	address remoteAddr
 
@@ -72,12 +68,6 @@ type Conn struct {
 	anonymousRequests atomic.Int32
 	anonymousBytes    atomic.Int64
 	anonymousWrites   atomic.Int32
-}
-
-// Token is a token with the user that it had at one auth revision. User is empty if it was invalid.
-type Token struct {
-	Token, User  string
-	AuthRevision uint64
 }
 
 // remoteAddr lets a request find its connection, because gRPC and TLS pass on nothing else of it.
@@ -154,6 +144,13 @@ func (c *Conn) MayOmitLogin() bool {
 
 // Admission returns the admission at the last read or write.
 func (c *Conn) Admission() Admission { return Admission(c.admission.Load()) }
+
+// IsClosed reports whether Close was called.
+func (c *Conn) IsClosed() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.closed
+}
 
 // IsLimited reports whether the limits before a login apply.
 func (c *Conn) IsLimited() bool { return c.limited.Load() }

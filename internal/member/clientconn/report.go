@@ -52,7 +52,7 @@ func (t *Table) remember(c *Conn) {
 func (t *Table) Report(now time.Time) memberapi.Clients {
 	t.mu.Lock()
 	maps.DeleteFunc(t.recent, func(_ client, opened time.Time) bool { return now.Sub(opened) > recentPeriod })
-	recent, open := maps.Clone(t.recent), slices.Collect(maps.Values(t.open))
+	recent, open := maps.Clone(t.recent), slices.Collect(maps.Keys(t.open))
 	t.mu.Unlock()
 
 	s := summary{addresses: map[string][]string{}, certificates: map[string]memberapi.ClientCertificate{}}

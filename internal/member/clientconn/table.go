@@ -5,12 +5,9 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"net"
-	"net/http"
-	"strconv"
 	"sync"
 	"time"
 
-	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 
 	"github.com/quorate/quorate/internal/lib/bounds"
@@ -23,9 +20,8 @@ type Table struct {
 	anonymous bounds.ConnLimiter // connections that have not logged in
 	sending   bounds.ConnLimiter // those of them that hold more than a login
 
-	mu     sync.RWMutex
-	lastID uint64
-	open   map[string]*Conn
+	mu   sync.RWMutex
+	open map[*Conn]bool
 	// drainTime is that of the last MarkDrained.
 	drainTime time.Time
 	recent    map[client]time.Time // closed connections, with the time at which the last one was opened
@@ -36,7 +32,7 @@ type Table struct {
 func NewTable(admit func(plaintext bool) Admission, memoryLimit int64) *Table {
 	total := int(max(maxAnonymousConns, min(maxTotalAnonymousConns, memoryLimit/memoryPerAnonymousConn)))
 	return &Table{
-		admit: admit, open: map[string]*Conn{}, recent: map[client]time.Time{},
+		admit: admit, open: map[*Conn]bool{}, recent: map[client]time.Time{},
 		anonymous: bounds.ConnLimiter{Max: total, MaxPerAddress: maxAnonymousConns}, sending: bounds.ConnLimiter{Max: maxAnonymousConns},
 	}
 }
@@ -57,9 +53,7 @@ func (t *Table) Establish(c *Conn, state *tls.ConnectionState) {
 	c.updateAdmission()
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.lastID++
-	c.id = strconv.FormatUint(t.lastID, 10)
-	t.open[c.id] = c
+	t.open[c] = true
 }
 
 // RecordExpired notes a connection that is refused only because its certificate has expired.
@@ -74,8 +68,8 @@ func (t *Table) remove(c *Conn) {
 	t.anonymous.Untrack(c.Conn)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.open[c.id] == c {
-		delete(t.open, c.id)
+	if t.open[c] {
+		delete(t.open, c)
 		t.remember(c)
 	}
 }
@@ -85,7 +79,7 @@ func (t *Table) MarkDrained() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.drainTime = time.Now()
-	for _, c := range t.open {
+	for c := range t.open {
 		c.drained.Store(true)
 	}
 }
@@ -95,7 +89,7 @@ func (t *Table) MarkDrained() {
 func (t *Table) IsDrainedSince(since time.Time) bool {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
-	for _, c := range t.open {
+	for c := range t.open {
 		if c.CommonName() != etcd.Root {
 			return false
 		}
@@ -110,37 +104,11 @@ func NewContext(ctx context.Context, conn net.Conn) context.Context {
 	return context.WithValue(ctx, contextKey{}, FromAddr(conn.RemoteAddr()))
 }
 
-// gatewayKey is the metadata with the ID of the connection on whose behalf the JSON gateway calls.
-const gatewayKey = "quorate-connection"
-
-// WrapGateway lets Find see through the JSON gateway.
-func WrapGateway(gateway http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		r.Header.Set("Grpc-Metadata-"+gatewayKey, r.Context().Value(contextKey{}).(*Conn).id)
-		gateway.ServeHTTP(w, r)
-	})
-}
+// FromContext returns the connection of an HTTP request.
+func FromContext(ctx context.Context) *Conn { return ctx.Value(contextKey{}).(*Conn) }
 
 // IsFromGateway reports whether the caller of a gRPC method is the in-process JSON gateway.
 func IsFromGateway(ctx context.Context) bool {
 	caller, known := peer.FromContext(ctx)
 	return known && caller.Addr != nil && caller.Addr.Network() == "pipe"
-}
-
-// Find returns the connection of a gRPC call or an HTTP request. It returns nil if a client of the JSON gateway has disconnected.
-func (t *Table) Find(ctx context.Context) *Conn {
-	if caller, known := peer.FromContext(ctx); known {
-		if c := FromAddr(caller.Addr); c != nil {
-			return c
-		}
-	}
-	if c, ok := ctx.Value(contextKey{}).(*Conn); ok {
-		return c
-	}
-	if ids := metadata.ValueFromIncomingContext(ctx, gatewayKey); len(ids) == 1 && IsFromGateway(ctx) {
-		t.mu.RLock()
-		defer t.mu.RUnlock()
-		return t.open[ids[0]]
-	}
-	return nil
 }

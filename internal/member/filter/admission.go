@@ -1,11 +1,13 @@
 package filter
 
 import (
+	"context"
 	"errors"
+	"math"
 	"strings"
+	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
-	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -33,32 +35,51 @@ func (f *Filter) Admission(anonymous bool) clientconn.Admission {
 	}
 }
 
-// screen decides about a request on a limited connection, before its body is read. It never waits for other members. grpcMethod
-// is empty for other HTTP requests, whose bodies WrapJSON bounds. The caller calls end once an admitted request is finished.
-func (f *Filter) screen(conn *clientconn.Conn, grpcMethod, token string) (end func(), _ error) {
-	switch conn.Admission() {
-	case clientconn.AdmitAll:
-		return func() {}, nil
-	case clientconn.AdmitNone:
-		return nil, errAuthOff
-	case clientconn.AdmitLater:
-		return nil, errGated
+// Strangers are paced, in requests per second. Each has a rate of its own, so that a flood does not delay the logins of others.
+const ownStrangerRate, commonStrangerRate = 100, 2000
+
+// screen finds the caller of a request and charges it, before the body is read. The caller must call End of the result, also after
+// an error. The message of a gRPC call may exceed what a stranger can send, so only a refusal from here reaches such a client.
+func (f *Filter) screen(ctx context.Context, id identity, method string, isGRPC bool, headers map[string][]string, cost int64) (*call, error) {
+	c := &call{Context: ctx, caller: f.findCaller(id)}
+	if id.hasToken && c.caller.authenticated {
+		id.conn.SetUser(c.caller.name)
 	}
-	refusal := rpctypes.ErrGRPCUserEmpty
-	if token != "" {
-		var user string
-		if user, _, refusal = f.resolveTokenLocally(strings.TrimPrefix(token, bearerPrefix)); refusal == nil {
-			conn.SetUser(user)
-			return func() {}, nil
+	err, refusal := f.chargeCall(c, method, headers, cost), c.caller.refusal
+	if refusal != nil && !id.conn.IsClosed() {
+		if _, isWithinOwn := f.findStranger(id.conn).rate.reserve(ownStrangerRate, 1, 0); !isWithinOwn {
+			wait, _ := f.strangerRate.reserve(commonStrangerRate, 1, math.MaxInt64)
+			time.Sleep(wait) // A canceled request waits too, and stays charged. Otherwise the queue would have no bound.
 		}
 	}
-	if grpcMethod != "" && grpcMethod != watchMethod && audiences[grpcMethod] != everybody && !errors.Is(refusal, errTokenAhead) {
-		return nil, refusal // The message may exceed what the connection can send, and the client must still learn the cause.
+	// A watch is rejected by refuseStream, and identify decides about a token that is ahead.
+	isRefused := refusal != nil && isGRPC && audiences[method] != everybody && method != watchMethod && !errors.Is(refusal, errTokenAhead)
+	if err == nil && isGRPC && c.caller.hasUnknownName() && audiences[method] != everybody {
+		isRefused = f.catchUp(ctx, shortCatchUp) && isRefused
+		if f.refresh(c.caller).authenticated {
+			c.End()
+			return f.screen(ctx, id, method, isGRPC, headers, cost)
+		}
 	}
-	if end = conn.BeginAnonymousRequest(); end == nil {
-		return nil, errTooManyAnonymous
+	switch {
+	case id.conn.Admission() == clientconn.AdmitNone:
+		return c, errAuthOff
+	case id.conn.Admission() == clientconn.AdmitLater:
+		return c, errGated
+	case isRefused && !f.member.IsGated(id.commonName):
+		id.conn.RequireLogin()
+		c.share.load.requests.Inc()
+		c.share.load.countRefusal(credentialsCheck)
+		return c, refusal
+	case err != nil || refusal == nil || !id.conn.IsLimited():
+		return c, err
 	}
-	return end, nil
+	end := id.conn.BeginAnonymousRequest()
+	if end == nil {
+		return c, errTooManyAnonymous
+	}
+	context.AfterFunc(ctx, end)
+	return c, nil
 }
 
 // matchScheme gives a plaintext caller the members' addresses with its own scheme. Members advertise https, so discovery never

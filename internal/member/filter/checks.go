@@ -14,12 +14,12 @@ var checks = []check{
 	// Who is served.
 	{"member-stopping", (*Filter).checkStopping},
 	{"users-not-reconciled", (*Filter).checkGate},
-	{"credentials", (*Filter).checkCredentials},
+	{credentialsCheck, (*Filter).checkCredentials},
 	{"request-rate", (*Filter).limitRequestRate},
 	{memoryCheck, (*Filter).checkMemory},
 
-	// What one request may cost.
-	{sizeCheck, (*Filter).checkSize},
+	// What one request may cost. Only from here on is its message complete.
+	{sizeCheck, (*Filter).decode},
 	{"login", (*Filter).limitLogins},
 	{"transaction-operations", (*Filter).checkOperationCount},
 	{"transaction-repeated-reads", (*Filter).checkRepeatedReads},
@@ -32,6 +32,7 @@ var checks = []check{
 	{"past-read-with-write", (*Filter).checkPastReads},
 	{"auth-name", (*Filter).checkAuthNames},
 	{"downgrade", (*Filter).checkDowngrade},
+	{"health-service", (*Filter).mergeUnknownServices},
 
 	// What separates users.
 	{"permission", (*Filter).checkPermissions},
@@ -51,9 +52,14 @@ var checks = []check{
 	// What the members have room for.
 	{"log-memory", (*Filter).awaitLogMemory},
 	{"volume-space", (*Filter).checkVolumeSpace},
+
+	// After all waits. forward does the same for other callers, without catching up.
+	{"administrator", (*Filter).confirmAdministrator},
 }
 
 const (
+	// credentialsCheck also counts the refusals of screen.
+	credentialsCheck = "credentials"
 	// sizeCheck also counts the refusals of WrapJSON.
 	sizeCheck = "message-size"
 	// shareCheck also runs for the transactions of Lock and Election.

@@ -112,28 +112,32 @@ func TestLimitedJSON(t *testing.T) {
 
 func TestLabelsAreBounded(t *testing.T) {
 	var table loadTable
-	labels := map[string]bool{table.find(caller{name: "\xff"}).label: true}
+	labels := map[string]bool{table.find(&caller{name: "\xff"}).label: true}
 	for i := range 2 * maxUserLabels {
-		labels[table.find(caller{name: fmt.Sprint("certificate-", i)}).label] = true
+		labels[table.find(&caller{name: fmt.Sprint("certificate-", i)}).label] = true
 	}
 	if len(labels) > maxUserLabels+1 || len(table.byName) > maxUserLabels+1 {
 		t.Errorf("%d labels for %d names", len(labels), len(table.byName))
 	}
-	if table.find(caller{name: "a", authenticated: true}) == table.find(caller{name: "b", authenticated: true}) {
+	if table.find(&caller{name: "a", authenticated: true}) == table.find(&caller{name: "b", authenticated: true}) {
 		t.Error("two users share their rate limits")
 	}
 	table.retain(&accounts{})
-	if requestsTotal.DeleteLabelValues("certificate-0") || table.find(caller{name: "new"}).label != "new" {
+	if requestsTotal.DeleteLabelValues("certificate-0") || table.find(&caller{name: "new"}).label != "new" {
 		t.Error("names that are not users keep their labels")
 	}
+}
+
+func newRootCall(t *testing.T, f *Filter) *call {
+	return &call{Context: t.Context(), caller: caller{account: account{isRoot: true}, state: f.authState()}}
 }
 
 // TestWatchIDReuse plays the responses that a slow client gets if it cancels a compacted watch and reuses its ID.
 func TestWatchIDReuse(t *testing.T) {
 	runEtcd(t, t.TempDir(), func(e filteredEtcd) {
 		f, event := New(e.Server, Config{Member: healthyMember{}}), []*mvccpb.Event{{}}
-		s := &stream{filter: f, opening: f.newRequest(t.Context(), watchMethod, nil, caller{}), reads: map[int64]access{}}
-		s.pending = []access{{key: []byte("first")}, {key: []byte("second")}}
+		s := &stream{filter: f, call: &call{}, opening: f.newRequest(newRootCall(t, f), watchMethod, nil), reads: map[int64]openRead{}}
+		s.pending = []openRead{{access: access{key: []byte("first")}}, {access: access{key: []byte("second")}}}
 		for _, response := range []*pb.WatchResponse{{Created: true}, {Canceled: true}, {Created: true}, {Canceled: true, CompactRevision: 5}, {Events: event}} {
 			if response.WatchId = 7; !s.trackWatch(response) {
 				t.Fatalf("%v ends the stream", response)
@@ -153,7 +157,7 @@ func TestWatchFiltersAreDeduplicated(t *testing.T) {
 		f := New(e.Server, Config{Member: healthyMember{}})
 		create := &pb.WatchCreateRequest{Filters: slices.Repeat([]pb.WatchCreateRequest_FilterType{1, 99, 0}, 1000)}
 		message := &pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: create}}
-		must(t, f.admit(f.newRequest(t.Context(), watchMethod, message, caller{})))
+		must(t, f.admit(f.newRequest(newRootCall(t, f), watchMethod, message)))
 		if !slices.Equal(create.Filters, []pb.WatchCreateRequest_FilterType{0, 1}) {
 			t.Errorf("etcd gets %d filters", len(create.Filters))
 		}

@@ -10,6 +10,7 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/health/grpc_health_v1"
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -196,6 +197,16 @@ func (f *Filter) checkAuthNames(r *request) error {
 func (f *Filter) checkDowngrade(r *request) error {
 	if m, ok := r.message.(*pb.DowngradeRequest); ok && m.Action == pb.DowngradeRequest_ENABLE && etcdline.BinaryVersion().Minor == 5 {
 		return rpctypes.ErrGRPCInvalidDowngradeTargetVersion
+	}
+	return nil
+}
+
+// mergeUnknownServices gives all unknown services one name, because gRPC's health server never forgets a name that was watched.
+//
+// Affects: 3.5, 3.6 and 3.7.
+func (f *Filter) mergeUnknownServices(r *request) error {
+	if m, ok := r.message.(*grpc_health_v1.HealthCheckRequest); ok && m.Service != "" {
+		m.Service = "unknown"
 	}
 	return nil
 }

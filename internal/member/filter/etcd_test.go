@@ -79,7 +79,7 @@ func runEtcd(t testing.TB, dir string, use func(filteredEtcd)) {
 	}
 
 	conns := clientconn.NewTable(func(bool) clientconn.Admission { return clientconn.AdmitAll }, 0)
-	f := New(e.Server, Config{Member: healthyMember{}, Conns: conns, TokenKey: []byte("key")})
+	f := New(e.Server, Config{Member: healthyMember{}, TokenKey: []byte("key")})
 	server := v3rpc.Server(e.Server, nil, func(ctx context.Context, message any, info *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
 		return f.ServeUnary(ctx, info.FullMethod, message, next)
 	}, append(f.ServerOptions(), grpc.ChainStreamInterceptor(f.ServeStream), grpc.WaitForHandlers(true))...)

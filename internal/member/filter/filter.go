@@ -18,7 +18,6 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/records"
-	"github.com/quorate/quorate/internal/member/clientconn"
 )
 
 // Member provides the facts that only the agent has. Its methods are called concurrently, for each request.
@@ -46,7 +45,6 @@ type Member interface {
 type Filter struct {
 	etcd   *etcdserver.EtcdServer
 	member Member
-	conns  *clientconn.Table
 
 	tokenKey atomic.Pointer[[]byte]
 	tokenTTL time.Duration
@@ -60,7 +58,8 @@ type Filter struct {
 	requestNanos atomic.Int64 // see RequestTime
 
 	callerMemory int64
-	strangers    strangerTable
+	strangers    sync.Map // *stranger by name
+	strangerRate bucket
 	httpCalls    sync.Map // *call by ID
 	lastCallID   atomic.Uint64
 
@@ -70,13 +69,15 @@ type Filter struct {
 
 	writers writeRecord
 
-	sweptVersion etcd.AuthVersion // used only by Sweep
+	// recentIndex is the applied index at the Sweep before the last one. The other fields are used only by Sweep.
+	recentIndex atomic.Uint64
+	sweptIndex  uint64
+	sweptState  authState
 }
 
 // Config is what a Filter needs besides its etcd.
 type Config struct {
 	Member Member
-	Conns  *clientconn.Table
 	// TokenKey signs tokens. All members of a cluster have the same one.
 	TokenKey []byte
 	// TokenTTL is how long a token is valid after its login. Zero means as long as its password.
@@ -91,7 +92,7 @@ type Config struct {
 func New(server *etcdserver.EtcdServer, config Config) *Filter {
 	logins := int64(max(2, runtime.GOMAXPROCS(0)/2))
 	f := &Filter{
-		etcd: server, member: config.Member, conns: config.Conns, tokenTTL: config.TokenTTL, ownFence: config.OwnFence,
+		etcd: server, member: config.Member, tokenTTL: config.TokenTTL, ownFence: config.OwnFence,
 		inFlight: semaphore.NewWeighted(maxInFlightBytes), logins: semaphore.NewWeighted(logins), anonymousLogins: semaphore.NewWeighted(logins),
 	}
 	f.watchSearch.turn = semaphore.NewWeighted(1)
@@ -103,14 +104,20 @@ func New(server *etcdserver.EtcdServer, config Config) *Filter {
 
 // request is a unary call, the opening of a stream, a message on a stream, or an HTTP request outside the JSON API.
 type request struct {
-	ctx      context.Context
-	method   string // the full gRPC method, or an HTTP path
-	message  any    // nil for the opening of a stream, and for HTTP
-	proposal proposal
-	caller   caller
-	load     *userLoad
+	ctx     context.Context
+	method  string // the full gRPC method, or an HTTP path
+	message any    // nil for the opening of a stream, and for HTTP
+	// undecoded is the encoding of message, unless that is complete.
+	undecoded []byte
+	proposal  proposal
+	caller    caller
+	load      *userLoad
 	// opensStream is true for the opening of a stream. Only its messages count as load.
 	opensStream bool
+	// releasesLock is true for a deletion by the Lock service. A caller whose token has ended while it waited must not keep the lock.
+	releasesLock bool
+	// blocking is the estimated time in the apply loop, if the request is charged for it.
+	blocking time.Duration
 	// releases free what the checks hold until etcd has responded.
 	releases []func()
 	// expiry runs releases if etcd does not respond. It is nil until the request is passed to etcd.
@@ -120,8 +127,7 @@ type request struct {
 // ServeUnary passes a call to next unless a check refuses it. method is the full gRPC method.
 func (f *Filter) ServeUnary(ctx context.Context, method string, message any, next grpc.UnaryHandler) (_ any, err error) {
 	defer f.recoverIfStopping(&err)
-	revision := f.etcd.AuthStore().Revision()
-	r := f.newRequest(ctx, method, message, f.identify(ctx, method))
+	r := f.newRequest(ctx, method, message)
 	defer r.finish()
 	if err := f.admit(r); err != nil {
 		return nil, err
@@ -129,33 +135,47 @@ func (f *Filter) ServeUnary(ctx context.Context, method string, message any, nex
 	if login, ok := message.(*pb.AuthenticateRequest); ok {
 		return f.serveLogin(r, login)
 	}
-	r.startExpiry()
 	defer f.observeDuration(r, time.Now())
-	for attempt := 1; ; attempt++ {
-		response, err := f.callAndRecord(r, r.listInTurn(next))
-		if errors.Is(err, rpctypes.ErrGRPCCorrupt) && f.member.IsFenced(true) { // The fence was raised after the check.
-			return nil, errFenced
-		}
-		matchScheme(r.caller.conn, response)
-		previous, isOutdated := revision, errors.Is(err, rpctypes.ErrGRPCAuthOldRevision)
-		// A member that was behind may learn only during a read that the token has ended. A write would be outdated instead.
-		if revision = f.etcd.AuthStore().Revision(); isOutdated || revision != previous && r.caller.hasToken && r.proposal.bytes == 0 {
-			if refusal := f.identify(ctx, method).refusal; refusal != nil && r.caller.authenticated {
-				return nil, refusal
-			}
-		}
-		if !isOutdated || attempt == maxAttempts {
-			return chargeResponse(r, response, err)
-		}
-	}
+	response, err := f.forward(r, r.listInTurn(next))
+	matchScheme(r.caller.conn, response)
+	return chargeResponse(r, response, err)
 }
 
-// maxAttempts limits how often a call is passed to etcd. etcd refuses a call, without any effect, if any user changes while it
+// maxAttempts limits how often a request is passed to etcd. etcd refuses it, without any effect, if any user changes while it
 // runs. A client must not notice a new neighbour, and creating one takes several changes.
 const maxAttempts = 100
 
-func (f *Filter) newRequest(ctx context.Context, method string, message any, c caller) *request {
-	return &request{ctx: presentCaller(ctx, c), method: method, message: message, proposal: describeProposal(message), caller: c, load: f.loads.find(c)}
+// forward passes an admitted request to etcd, as long as its caller has access.
+func (f *Filter) forward(r *request, next grpc.UnaryHandler) (any, error) {
+	r.startExpiry()
+	for attempt := 1; ; attempt++ {
+		if err := f.reauthorize(r); err != nil {
+			return nil, err
+		}
+		response, err := f.callAndRecord(r, next)
+		switch {
+		case errors.Is(err, rpctypes.ErrGRPCAuthOldRevision) && attempt < maxAttempts:
+			continue
+		case errors.Is(err, rpctypes.ErrGRPCCorrupt) && f.member.IsFenced(true): // The fence was raised after the check.
+			return nil, errFenced
+		case r.caller.authenticated && r.proposal.bytes == 0:
+			// A member that was behind may learn only during a read that the token has ended. A write would be outdated instead.
+			if c := f.refresh(r.caller); c.refusal != nil && c.state.Enabled {
+				return nil, c.refusal
+			}
+		}
+		return response, err
+	}
+}
+
+func (f *Filter) newRequest(ctx context.Context, method string, message any) *request {
+	r := &request{method: method, caller: f.identify(ctx, method)}
+	r.ctx, r.load = presentCaller(ctx, &r.caller), f.loads.find(&r.caller)
+	if r.message = message; message != nil {
+		r.undecoded = takeUndecoded(message)
+		r.proposal = describeProposal(message)
+	}
+	return r
 }
 
 // maxInFlightTime is how long a write without a result counts as in flight. Raft may still hold the proposal of a client
@@ -165,7 +185,7 @@ const maxInFlightTime = time.Second
 // startExpiry must be called before a request is passed to etcd.
 func (r *request) startExpiry() {
 	if len(r.releases) > 0 {
-		r.expiry = time.AfterFunc(maxInFlightTime, r.release)
+		r.expiry = time.AfterFunc(maxInFlightTime+r.blocking, r.release)
 	}
 }
 
@@ -204,23 +224,26 @@ func (f *Filter) runChecks(r *request) error {
 // SweepInterval is how soon a revoked stream ends if it carries no message.
 const SweepInterval = time.Second
 
-// Sweep ends the streams whose users have lost access, and drops the metrics of deleted users. It must not run concurrently.
+// Sweep ends the streams whose users have lost access, and drops the state of deleted users and idle strangers. It must not run concurrently.
 func (f *Filter) Sweep() {
-	version := f.AuthVersion()
-	if version == f.sweptVersion {
+	f.forgetIdleStrangers()
+	f.recentIndex.Store(f.sweptIndex)
+	f.sweptIndex = f.etcd.AppliedIndex()
+	state := f.authState()
+	if state == f.sweptState {
 		return
 	}
 	for s := range f.streams.Range {
 		s.(*stream).reverify()
 	}
-	if version.Enabled {
+	if state.Enabled {
 		accounts, err := f.currentAccounts()
 		if err != nil {
 			return
 		}
 		f.loads.retain(accounts)
 	}
-	f.sweptVersion = version
+	f.sweptState = state
 }
 
 // ErrStopping makes a client retry on another member.

@@ -7,15 +7,11 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/credentials"
-	"google.golang.org/grpc/metadata"
-	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 )
 
@@ -24,6 +20,9 @@ func IsGRPC(r *http.Request) bool {
 	return r.ProtoMajor == 2 && strings.HasPrefix(r.Header.Get("Content-Type"), "application/grpc")
 }
 
+// IsJSON reports whether a request is for the JSON API.
+func IsJSON(r *http.Request) bool { return !IsGRPC(r) && strings.HasPrefix(r.URL.Path, "/v3/") }
+
 // IsJSONStream reports whether the body of a request to the JSON API may have more than one message.
 func IsJSONStream(r *http.Request) bool {
 	return r.URL.Path == "/v3/watch" || r.URL.Path == "/v3/lease/keepalive"
@@ -31,24 +30,17 @@ func IsJSONStream(r *http.Request) bool {
 
 // WrapGRPC is for a gRPC server behind an HTTP server, which ignores the ServerOptions for headers and flow control.
 func (f *Filter) WrapGRPC(next http.Handler) http.Handler {
-	const overhead = 512 << 10 // etcd's gRPC server accepts that much more than max-request-bytes.
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if slices.ContainsFunc(r.Header.Values(rpctypes.MetadataClientAPIVersionKey), isUnknownAPIVersion) {
-			r.Header.Del(rpctypes.MetadataClientAPIVersionKey)
-		}
-		next.ServeHTTP(w, paceBody(r, int(f.etcd.Cfg.MaxRequestBytes)+overhead))
+		cleanMetadata(&callOf(r.Context()).caller, r.Header.Values, r.Header.Del)
+		next.ServeHTTP(w, paceBody(r, f.maxMessageBytes()))
 	})
 }
 
 // WrapEndpoints runs the checks for the HTTP endpoints outside the JSON API, such as /metrics.
 func (f *Filter) WrapEndpoints(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		ctx := contextWithToken(r)
-		if r.TLS != nil {
-			ctx = peer.NewContext(ctx, &peer.Peer{AuthInfo: credentials.TLSInfo{State: *r.TLS}})
-		}
 		endpoint, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/") // /readyz has a path for each of its checks.
-		if err := f.admit(f.newRequest(ctx, "/"+endpoint, nil, f.identify(ctx, ""))); err != nil {
+		if err := f.admit(f.newRequest(r.Context(), "/"+endpoint, nil)); err != nil {
 			WriteRefusal(w, r, err)
 			return
 		}
@@ -56,68 +48,42 @@ func (f *Filter) WrapEndpoints(next http.Handler) http.Handler {
 	})
 }
 
-// WrapAnonymous applies the limits before a login to each request of an HTTP server, before its body is read.
-func (f *Filter) WrapAnonymous(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if conn := f.conns.Find(r.Context()); conn.IsLimited() {
-			grpcMethod := ""
-			if IsGRPC(r) {
-				grpcMethod = r.URL.Path
-			}
-			end, err := f.screen(conn, grpcMethod, TokenOf(r))
-			if err != nil {
-				WriteRefusal(w, r, err)
-				return
-			}
-			defer end()
-		}
-		next.ServeHTTP(w, r)
-	})
-}
+// gatewayCallKey is the metadata with the ID of the request on whose behalf the JSON gateway calls. It is all that the gateway
+// passes on of the caller.
+const gatewayCallKey = "quorate-call"
 
-// TokenOf returns the token of a gRPC, JSON or WebSocket request, or "".
-func TokenOf(r *http.Request) string {
-	_, webSocketToken, _ := strings.Cut(r.Header.Get("Sec-WebSocket-Protocol"), "Bearer,")
-	return cmp.Or(r.Header.Get("Token"), r.Header.Get("Grpc-Metadata-Token"), r.Header.Get("Authorization"), strings.TrimSpace(webSocketToken))
-}
-
-func contextWithToken(r *http.Request) context.Context {
-	if token := TokenOf(r); token != "" {
-		return metadata.NewIncomingContext(r.Context(), metadata.Pairs(rpctypes.TokenFieldNameGRPC, token))
-	}
-	return r.Context()
-}
-
-// WrapJSON bounds each message of the JSON API before the gateway decodes it. The gateway then calls the gRPC server, where
-// the checks run. etcd's gateway decodes a body of any size.
+// WrapJSON bounds and charges each message of the JSON API before the gateway decodes it. The gateway then calls the gRPC server,
+// where the checks run. etcd's gateway decodes a body of any size.
 //
 // Affects: 3.5, 3.6 and 3.7.
 func (f *Filter) WrapJSON(gateway http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.ContentLength >= 0 && r.ContentLength <= MaxAnonymousBytes {
-			gateway.ServeHTTP(w, r)
-			return
-		}
-		c := f.identify(contextWithToken(r), "")
+		call, id := callOf(r.Context()), strconv.FormatUint(f.lastCallID.Add(1), 10)
+		f.httpCalls.Store(id, call)
+		defer f.httpCalls.Delete(id)
+		r.Header.Set("Grpc-Metadata-"+gatewayCallKey, id)
 		ctx, cancel := context.WithCancelCause(r.Context())
 		defer cancel(nil)
 		body := &limitedJSON{
-			ReadCloser: r.Body, refuse: func(err error) { cancel(refusedBody{err}) },
-			isStream: IsJSONStream(r),
+			ReadCloser: r.Body, call: call, refuse: func(err error) { cancel(refusedBody{err}) }, isStream: IsJSONStream(r),
 			// Base64 adds a third, and the names of fields add more.
 			maxBytes: 2*int(f.etcd.Cfg.MaxRequestBytes) + MaxHeaderBytes, maxValues: 4 * f.maxElements(),
 		}
+		c := call.caller
+		if r.ContentLength < 0 || r.ContentLength > MaxStrangerBytes {
+			c = f.identify(ctx, "")
+		}
 		if c.refusal != nil {
-			body.maxBytes = MaxAnonymousBytes
+			body.maxBytes = MaxStrangerBytes
 		}
 		r = r.WithContext(ctx)
 		r.Body = body
 		gateway.ServeHTTP(cancelableResponse{w, ctx}, r)
 		if refused, ok := errors.AsType[refusedBody](context.Cause(ctx)); ok {
-			load := f.loads.find(c)
+			load := f.loads.find(&c)
 			load.requests.Inc()
 			load.countRefusal(sizeCheck)
-			if c.refusal != nil && r.URL.Path != "/v3/auth/authenticate" {
+			if c.refusal != nil && jsonMethods[r.URL.Path] != loginMethod {
 				refused.error = c.refusal // A client with an expired token must log in again.
 			}
 			WriteRefusal(w, r, refused.error)
@@ -160,6 +126,7 @@ const maxJSONDepth = 3*maxTxnDepth + 1
 // strings and messages, and leaves the syntax to the decoder.
 type limitedJSON struct {
 	io.ReadCloser
+	call                *call
 	refuse              func(error)
 	maxBytes, maxValues int
 	isStream            bool // the limits apply to each message instead of the whole body
@@ -200,7 +167,10 @@ func (j *limitedJSON) scan(c byte) error {
 		j.depth++
 		j.values++
 	case '}', ']':
-		if j.depth--; j.depth == 0 && j.isStream {
+		if j.depth--; j.depth == 0 && !j.call.chargeDecoded(int64(j.bytes+j.values*elementCost/2)) { // An empty element counts as two values.
+			return errCallerMemory
+		}
+		if j.depth == 0 && j.isStream {
 			j.bytes, j.values = 0, 0
 		}
 	}

@@ -25,9 +25,9 @@ import (
 // Affects: 3.5, 3.6 and 3.7 (https://github.com/etcd-io/etcd/issues/14850 has a similar symptom).
 func (f *Filter) RegisterLockServices(server *grpc.Server) {
 	shared := v3client.New(f.etcd)
-	shared.KV = clientv3.NewKVFromKVClient(adapter.KvServerToKvClient(chargedKV{v3rpc.NewQuotaKVServer(f.etcd), f}), shared)
+	shared.KV = clientv3.NewKVFromKVClient(adapter.KvServerToKvClient(filteredKV{v3rpc.NewQuotaKVServer(f.etcd), f}), shared)
 	shared.Watcher = &separateWatches{Watcher: shared.Watcher}
-	shared.Lease = randomLeases{shared.Lease, v3rpc.NewQuotaLeaseServer(f.etcd)}
+	shared.Lease = randomLeases{shared.Lease, v3rpc.NewQuotaLeaseServer(f.etcd), f}
 	go func() { // The client's goroutines would outlive etcd.
 		<-f.etcd.StopNotify()
 		_ = shared.Close()
@@ -36,32 +36,40 @@ func (f *Filter) RegisterLockServices(server *grpc.Server) {
 	v3electionpb.RegisterElectionServer(server, electionServer{v3election.NewElectionServer(shared), shared})
 }
 
-// chargedKV charges the transactions of Lock and Election, which read all candidates, to the share of their user. It also records
-// their writers.
-type chargedKV struct {
+// filteredKV forwards the requests of Lock and Election as those of their caller. Their transactions read all candidates, so they
+// take part in its share of the time.
+type filteredKV struct {
 	pb.KVServer
 	filter *Filter
 }
 
-func (k chargedKV) Txn(ctx context.Context, txn *pb.TxnRequest) (*pb.TxnResponse, error) {
-	const method = "/etcdserverpb.KV/Txn"
-	r := k.filter.newRequest(ctx, method, txn, k.filter.identify(ctx, method))
+func (k filteredKV) Txn(ctx context.Context, txn *pb.TxnRequest) (*pb.TxnResponse, error) {
+	return forwardStep(k.filter, k.filter.newRequest(ctx, "/etcdserverpb.KV/Txn", txn), k.KVServer.Txn)
+}
+
+func (k filteredKV) Range(ctx context.Context, read *pb.RangeRequest) (*pb.RangeResponse, error) {
+	return forwardStep(k.filter, k.filter.newRequest(ctx, "/etcdserverpb.KV/Range", read), k.KVServer.Range)
+}
+
+func (k filteredKV) DeleteRange(ctx context.Context, deletion *pb.DeleteRangeRequest) (*pb.DeleteRangeResponse, error) {
+	r := k.filter.newRequest(ctx, "/etcdserverpb.KV/DeleteRange", deletion)
+	r.releasesLock = true
+	return forwardStep(k.filter, r, k.KVServer.DeleteRange)
+}
+
+// forwardStep forwards one request of a call that has passed the checks, possibly long ago.
+func forwardStep[Request, Response any](f *Filter, r *request, next func(context.Context, Request) (*Response, error)) (*Response, error) {
 	defer r.finish()
-	if err := k.filter.chargeBlockingTime(r); err != nil {
+	if r.caller.refusal != nil && !r.releasesLock {
+		return nil, r.caller.refusal
+	}
+	if err := f.chargeBlockingTime(r); err != nil {
 		r.load.countRefusal(shareCheck)
 		return nil, err
 	}
-	r.startExpiry()
-	response, err := k.KVServer.Txn(ctx, txn)
-	k.filter.recordEffect(&r.caller, describeEffect(txn, response))
-	return response, err
-}
-
-func (k chargedKV) DeleteRange(ctx context.Context, deletion *pb.DeleteRangeRequest) (*pb.DeleteRangeResponse, error) {
-	c := k.filter.identify(ctx, "")
-	response, err := k.KVServer.DeleteRange(ctx, deletion)
-	k.filter.recordEffect(&c, describeEffect(deletion, response))
-	return response, err
+	response, err := f.forward(r, func(ctx context.Context, message any) (any, error) { return next(ctx, message.(Request)) })
+	typed, _ := response.(*Response)
+	return typed, err
 }
 
 // separateWatches gives each watch a stream of its own. The client chooses streams by outgoing metadata.
@@ -78,10 +86,12 @@ func (w *separateWatches) Watch(ctx context.Context, key string, options ...clie
 type randomLeases struct {
 	clientv3.Lease
 	server pb.LeaseServer
+	filter *Filter
 }
 
 func (l randomLeases) Grant(ctx context.Context, ttl int64) (*clientv3.LeaseGrantResponse, error) {
-	granted, err := l.server.LeaseGrant(ctx, &pb.LeaseGrantRequest{ID: newLeaseID(), TTL: ttl})
+	r := l.filter.newRequest(ctx, "/etcdserverpb.Lease/LeaseGrant", &pb.LeaseGrantRequest{ID: newLeaseID(), TTL: ttl})
+	granted, err := forwardStep(l.filter, r, l.server.LeaseGrant)
 	if err != nil {
 		return nil, err
 	}

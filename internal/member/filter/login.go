@@ -2,7 +2,6 @@ package filter
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"time"
 
@@ -21,23 +20,15 @@ import (
 
 // SetTokenKey sets the key that signs tokens. If it differs from the previous one, all tokens and their streams end.
 func (f *Filter) SetTokenKey(key []byte) {
-	if previous := f.tokenKey.Swap(&key); previous == nil || bytes.Equal(*previous, key) {
-		return
-	}
-	for s := range f.streams.Range {
-		if s := s.(*stream); s.opening.caller.hasToken {
-			s.cancel(errRevoked)
-		}
+	if previous := f.tokenKey.Load(); previous == nil || !bytes.Equal(*previous, key) {
+		f.tokenKey.Store(&key)
 	}
 }
 
 // serveLogin answers Authenticate as etcd does, but with the filter's own token and without a proposal.
 func (f *Filter) serveLogin(r *request, login *pb.AuthenticateRequest) (*pb.AuthenticateResponse, error) {
-	if !f.catchUp(r.ctx) {
-		if r.ctx.Err() != nil {
-			return nil, status.FromContextError(r.ctx.Err()).Err()
-		}
-		return nil, rpctypes.ErrGRPCTimeout
+	if err := f.requireCatchUp(r.ctx); err != nil {
+		return nil, err
 	}
 	verified, err := f.checkPassword(login.Name, login.Password)
 	if login.Password = ""; err != nil {
@@ -46,11 +37,12 @@ func (f *Filter) serveLogin(r *request, login *pb.AuthenticateRequest) (*pb.Auth
 		}
 		return nil, err
 	}
+	token := verified.sign(*f.tokenKey.Load())
 	r.caller.conn.SetUser(verified.user)
-	if r.caller.conn != nil && !f.AdmitConn(r.caller.conn) {
+	if user := f.findCaller(identity{conn: r.caller.conn, token: token, hasToken: true}); user.authenticated && !f.countConn(&user) {
 		return nil, errCallerMemory
 	}
-	return &pb.AuthenticateResponse{Header: f.newHeader(), Token: verified.sign(*f.tokenKey.Load())}, nil
+	return &pb.AuthenticateResponse{Header: f.newHeader(), Token: token}, nil
 }
 
 // newHeader returns the header for a response that the filter gives in etcd's place.
@@ -86,43 +78,30 @@ func (f *Filter) limitLogins(r *request) error {
 		return nil
 	}
 	if !r.caller.conn.HasCertificate() {
-		if err := r.acquire(f.anonymousLogins); err != nil {
+		if err := r.acquire(f.anonymousLogins, 1); err != nil {
 			return err
 		}
 	}
-	return r.acquire(f.logins)
+	return r.acquire(f.logins, 1)
 }
 
-// acquire takes one slot until the request is finished.
-func (r *request) acquire(slots *semaphore.Weighted) error {
-	if err := slots.Acquire(r.ctx, 1); err != nil {
+// acquire takes slots until the request is finished.
+func (r *request) acquire(slots *semaphore.Weighted, count int64) error {
+	if err := slots.Acquire(r.ctx, count); err != nil {
 		return status.FromContextError(err).Err()
 	}
-	r.releases = append(r.releases, func() { slots.Release(1) })
+	r.releases = append(r.releases, func() { slots.Release(count) })
 	return nil
 }
 
 // errTokenAhead is for a token from a login that this member may not have caught up with.
 var errTokenAhead = errors.New("the token is newer than the users")
 
-// resolveToken returns etcd's "invalid auth token" unless the token's user exists and still has the password of the login.
-func (f *Filter) resolveToken(ctx context.Context, token string) (string, account, error) {
-	name, found, err := f.resolveTokenLocally(token)
-	if errors.Is(err, errTokenAhead) {
-		if !f.catchUp(ctx) {
-			return "", account{}, rpctypes.ErrGRPCTimeout
-		}
-		if name, found, err = f.resolveTokenLocally(token); errors.Is(err, errTokenAhead) { // A restore lowers the auth revision.
-			err = rpctypes.ErrGRPCInvalidAuthToken
-		}
-	}
-	return name, found, err
-}
-
-// resolveTokenLocally is resolveToken without a linearizable read. It returns errTokenAhead if it cannot decide.
-func (f *Filter) resolveTokenLocally(token string) (string, account, error) {
-	c, isSigned := parseToken(token, *f.tokenKey.Load())
-	if !isSigned || f.tokenTTL > 0 && time.Since(c.issued) > f.tokenTTL {
+// verifyToken returns etcd's "invalid auth token" unless the token's user exists and still has the password of the login. If it cannot
+// decide, it returns the user's name and errTokenAhead.
+func (f *Filter) verifyToken(id identity, key []byte) (string, account, error) {
+	c, isSigned := parseToken(id.token, key)
+	if !isSigned || f.tokenTTL > 0 && id.received.Sub(c.issued) > f.tokenTTL {
 		return "", account{}, rpctypes.ErrGRPCInvalidAuthToken
 	}
 	all, err := f.currentAccounts()
@@ -133,7 +112,7 @@ func (f *Filter) resolveTokenLocally(token string) (string, account, error) {
 	case found.password == c.password && c.password != passwordID{}:
 		return c.user, found, nil
 	case c.revision > all.revision:
-		return "", account{}, errTokenAhead
+		return c.user, account{}, errTokenAhead
 	default:
 		return "", account{}, rpctypes.ErrGRPCInvalidAuthToken
 	}

@@ -2,18 +2,14 @@ package filter
 
 import (
 	"cmp"
-	"crypto/x509"
+	"context"
 	"errors"
-	"maps"
-	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/clientconn"
 )
 
@@ -23,7 +19,8 @@ const (
 	grpcCallCost = 40 << 10
 	httpCallCost = 96 << 10
 	watchCost    = 1 << 10
-	headerCost   = 64 // for each value, besides its length
+	headerCost   = 64  // for each value, besides its length
+	elementCost  = 256 // for each comparison and operation of a transaction, besides its encoding
 	// freeRequestBytes are included in the cost of a call.
 	freeRequestBytes = 4 << 10
 
@@ -32,10 +29,10 @@ const (
 	// ConnWindow is large enough not to slow a large message.
 	ConnWindow = 4 << 20
 
-	// strangerMemory is the limit for the calls of a certificate that names no user. It fits the logins of a large application.
+	// strangerMemory is the limit for the calls of all strangers together. It fits the logins of a large application.
 	strangerMemory = 64 << 20
-	// anonymousCallMemory is the limit for one call with neither a certificate nor a login.
-	anonymousCallMemory = 256 << 10
+	// Each stranger first uses a small allowance of its own, so that one cannot block the logins of another.
+	ownStrangerMemory, ownStrangerConns = 1 << 20, 16
 	// largeResponseBytes is the size from which a response needs room among the unread responses of its caller.
 	largeResponseBytes = 16 << 10
 	maxResponseWait    = 5 * time.Second
@@ -74,94 +71,89 @@ type memoryShare struct {
 	*memoryUse
 	limit int64
 	load  *userLoad // counts the refusals
-
-	isForOneCall bool
 }
 
-// strangerTable holds the use of each connected certificate that names no user, so that one cannot block the logins of another.
-type strangerTable struct {
-	mu     sync.Mutex
-	byName map[string]*memoryUse
+// stranger is what one certificate, former user or address uses while it has no user.
+type stranger struct {
+	memory memoryUse
+	rate   bucket
 }
 
-func (t *strangerTable) find(certificate *x509.Certificate) *memoryUse {
-	name := cmp.Or(certificate.Subject.CommonName, string(certificate.Signature))
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.byName == nil {
-		t.byName = map[string]*memoryUse{}
+func (f *Filter) findStranger(conn *clientconn.Conn) *stranger {
+	name := conn.IP().String()
+	if conn.HasCertificate() {
+		name = string(conn.Certificate().Signature)
 	}
-	if t.byName[name] == nil {
-		maps.DeleteFunc(t.byName, func(_ string, use *memoryUse) bool { return use.conns.Load() == 0 })
-		t.byName[name] = &memoryUse{}
-	}
-	return t.byName[name]
+	found, _ := f.strangers.LoadOrStore(cmp.Or(conn.User(), conn.CommonName(), name), &stranger{})
+	return found.(*stranger)
 }
 
-// findShare returns the share that pays for a request, from its headers alone. It never waits for other members. Root has no limit.
-func (f *Filter) findShare(conn *clientconn.Conn, token string) memoryShare {
-	if !f.etcd.AuthStore().IsAuthEnabled() {
-		return memoryShare{}
-	}
-	if user := f.findTokenUser(conn, token); user != "" {
-		return f.findUserShare(user)
-	}
-	if conn.IsLimited() { // Package clientconn bounds the number of these calls, but their bytes only until another call logs in.
-		return memoryShare{memoryUse: &memoryUse{}, limit: anonymousCallMemory, load: f.loads.find(caller{}), isForOneCall: true}
-	}
-	for _, name := range [...]string{conn.CommonName(), conn.User()} {
-		if name == etcd.Root { // as in resolveCommonName
-			return memoryShare{}
-		}
-		if _, err := f.findAccount(name); err == nil {
-			return f.findUserShare(name)
+func (f *Filter) forgetIdleStrangers() {
+	for name, s := range f.strangers.Range {
+		if use := &s.(*stranger).memory; use.conns.Load() == 0 && use.requests.Load() == 0 {
+			f.strangers.Delete(name)
 		}
 	}
-	share := memoryShare{limit: min(strangerMemory, f.callerMemory), load: f.loads.find(caller{})}
-	if share.memoryUse = &share.load.memory; conn.HasCertificate() { // Without one, the user was deleted after its login.
-		share.memoryUse = f.strangers.find(conn.Certificate())
-	}
-	return share
 }
 
-func (f *Filter) findUserShare(name string) memoryShare {
-	if found, _ := f.findAccount(name); found.isRoot {
-		return memoryShare{}
+// chargeCall chooses the share that pays for a call. Root has none. A refused call is charged too, because its refusal can stay unread.
+func (f *Filter) chargeCall(c *call, method string, headers map[string][]string, cost int64) error {
+	if c.caller.authenticated && !f.countConn(&c.caller) {
+		return errCallerMemory
 	}
-	load := f.loads.find(caller{name: name, authenticated: true})
-	return memoryShare{memoryUse: &load.memory, limit: f.callerMemory, load: load}
+	if c.caller.isRoot {
+		return nil
+	}
+	cost += int64(len(c.caller.token))
+	for name, values := range headers {
+		for _, value := range values {
+			cost += int64(headerCost + len(name) + len(value))
+		}
+	}
+	percent := int64(newCallPercent)
+	if method == keepAliveMethod {
+		percent = renewalPercent
+	}
+	c.percent, c.charged, c.peakUnread = max(percent, openCallPercent), cost, freeRequestBytes
+	c.Context, c.cancel = context.WithCancel(c.Context)
+	if c.caller.authenticated || errors.Is(c.caller.refusal, errTokenAhead) {
+		load := f.loads.find(&caller{name: c.caller.name, authenticated: true})
+		c.share = memoryShare{&load.memory, f.callerMemory, load}
+	} else {
+		load := f.loads.find(&c.caller)
+		if c.share = (memoryShare{&f.findStranger(c.caller.conn).memory, ownStrangerMemory, load}); c.share.charge(cost, percent) {
+			return nil
+		}
+		c.share = memoryShare{&load.memory, min(strangerMemory, f.callerMemory), load}
+	}
+	total := c.share.requests.Add(cost)
+	if total > c.share.limit*maxPercent/100 {
+		_ = c.caller.conn.Close()
+	}
+	if total > c.share.limit*percent/100 {
+		c.share.load.countRefusal(memoryCheck)
+		return errCallerMemory
+	}
+	return nil
 }
 
-// findTokenUser returns "" for an invalid token. It verifies a connection's token once for each auth revision.
-func (f *Filter) findTokenUser(conn *clientconn.Conn, token string) string {
-	if token == "" {
-		return ""
-	}
-	revision := f.etcd.AuthStore().Revision()
-	if last := conn.LastToken.Load(); last != nil && last.Token == token && last.AuthRevision == revision {
-		return last.User
-	}
-	signed := strings.TrimPrefix(token, bearerPrefix)
-	user, _, err := f.resolveTokenLocally(signed)
-	if errors.Is(err, errTokenAhead) {
-		claims, _ := parseToken(signed, *f.tokenKey.Load())
-		user = claims.user
-	}
-	conn.LastToken.Store(&clientconn.Token{Token: token, User: user, AuthRevision: revision})
-	return user
-}
-
-// AdmitConn counts a connection for the caller that it is known to have. It closes it and returns false if that caller has too many.
+// AdmitConn counts a new connection for the user of its certificate. It closes it and returns false if that caller has too many.
+// Package clientconn bounds the connections without a certificate until they log in.
 func (f *Filter) AdmitConn(conn *clientconn.Conn) bool {
-	return f.countConn(conn, f.findShare(conn, ""))
+	c := f.findCaller(identity{conn: conn, commonName: conn.CommonName(), hasCertificate: conn.HasCertificate()})
+	return !c.state.Enabled || !c.hasCertificate || f.countConn(&c)
 }
 
-func (f *Filter) countConn(conn *clientconn.Conn, share memoryShare) bool {
-	if share.memoryUse == nil || share.isForOneCall || conn.CountIn(&share.conns, f.callerMemory/connCost) {
+func (f *Filter) countConn(c *caller) bool {
+	if !c.authenticated && c.conn.CountIn(&f.findStranger(c.conn).memory.conns, ownStrangerConns) {
 		return true
 	}
-	share.load.countRefusal(memoryCheck)
-	_ = conn.Close()
+	load := f.loads.find(c)
+	if c.conn.CountIn(&load.memory.conns, f.callerMemory/connCost) || c.isRoot {
+		return true
+	}
+	load.countRefusal(memoryCheck)
+	_ = c.conn.Close()
 	return false
 }
 

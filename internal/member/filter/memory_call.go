@@ -5,13 +5,12 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/quorate/quorate/internal/member/clientconn"
 )
 
-// call is the memory that one gRPC call or HTTP request holds, from its headers until its response is sent. It is also its context.
+// call is one gRPC call or HTTP request with the memory that it holds, from its headers until its response is sent. It is also its context.
 type call struct {
 	context.Context
+	caller  caller // as of the headers
 	cancel  context.CancelFunc
 	share   memoryShare
 	percent int64 // up to which its messages are received
@@ -28,38 +27,11 @@ type call struct {
 
 type callKey struct{}
 
-// callOf returns nil if the caller has no limit.
-func callOf(ctx context.Context) *call {
-	c, _ := ctx.Value(callKey{}).(*call)
-	return c
-}
+// callOf needs the context of a request that has passed screen.
+func callOf(ctx context.Context) *call { return ctx.Value(callKey{}).(*call) }
 
-// beginCall charges a call before its body is read. It returns nil if the caller has no limit. Otherwise End must be called.
-func (f *Filter) beginCall(ctx context.Context, conn *clientconn.Conn, headers map[string][]string, token string, cost int64, isRenewal bool) (*call, error) {
-	share := f.findShare(conn, token)
-	if share.memoryUse == nil {
-		return nil, nil //nolint:nilnil // nil is a call without a limit
-	}
-	if !f.countConn(conn, share) {
-		return nil, errCallerMemory
-	}
-	for name, values := range headers {
-		for _, value := range values {
-			cost += int64(headerCost + len(name) + len(value))
-		}
-	}
-	percent := int64(newCallPercent)
-	if isRenewal {
-		percent = renewalPercent
-	}
-	if !share.charge(cost, percent) {
-		share.load.countRefusal(memoryCheck)
-		return nil, errCallerMemory
-	}
-	c := &call{share: share, percent: max(percent, openCallPercent), charged: cost, peakUnread: freeRequestBytes}
-	c.Context, c.cancel = context.WithCancel(ctx)
-	return c, nil
-}
+// isLimited is false for root. Then only chargeDecoded, release and End may be called.
+func (c *call) isLimited() bool { return c.share.memoryUse != nil }
 
 func (c *call) Value(key any) any {
 	if key == (callKey{}) {
@@ -116,17 +88,17 @@ func (c *call) hold(bytes int64) bool {
 func (c *call) release(bytes int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.ended {
+	if !c.ended && c.isLimited() {
 		c.charged -= bytes
 		c.share.requests.Add(-bytes)
 	}
 }
 
-// chargeDecoded charges what a compressed message takes beyond its bytes on the wire. It returns false if the caller has no room for that.
+// chargeDecoded charges what a message will take beyond its bytes on the wire. It returns false if the caller has no room for that.
 func (c *call) chargeDecoded(bytes int64) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if growth := bytes - c.peakUnread; growth > 0 && !c.ended {
+	if growth := bytes - c.peakUnread; growth > 0 && !c.ended && c.isLimited() {
 		if !c.share.charge(growth, c.percent) {
 			return false
 		}
@@ -161,6 +133,9 @@ func (c *call) chargeResponsesLocked() {
 }
 
 func (c *call) End() {
+	if !c.isLimited() {
+		return
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.share.requests.Add(-c.charged)
@@ -174,9 +149,9 @@ func (c *call) hasRoomForResponse() bool { return c.share.responses.Load() < c.s
 func (f *Filter) checkMemory(r *request) error {
 	c := callOf(r.ctx)
 	switch {
-	case c == nil:
+	case !c.isLimited():
 		return nil
-	case c.refused.Load() || !c.chargeDecoded(encodedSize(r.message)):
+	case c.refused.Load():
 		return errCallerMemory
 	case c.hasRoomForResponse() || r.method == keepAliveMethod || r.method == watchMethod || r.method == loginMethod:
 		return nil
@@ -196,7 +171,7 @@ func (f *Filter) checkMemory(r *request) error {
 // response to one if they exceed the limit by far.
 func chargeResponse(r *request, response any, err error) (any, error) {
 	c := callOf(r.ctx)
-	if c == nil || err != nil {
+	if !c.isLimited() || err != nil {
 		return response, err
 	}
 	size := encodedSize(response)

@@ -1,40 +1,46 @@
 package filter
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"io"
 	"net/http"
-	"strconv"
 	"sync"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/metadata"
+
+	"github.com/quorate/quorate/internal/member/clientconn"
 )
 
-// gatewayCallKey is the metadata with the ID of the request on whose behalf the JSON gateway calls.
-const gatewayCallKey = "quorate-call"
+// jsonMethods are the methods of the JSON API that screen treats specially.
+var jsonMethods = map[string]string{"/v3/auth/authenticate": loginMethod, "/v3/watch": watchMethod, "/v3/lease/keepalive": keepAliveMethod}
 
-// WrapMemory charges an HTTP request, its body and its response to the caller.
-func (f *Filter) WrapMemory(next http.Handler) http.Handler {
+// WrapScreen finds the caller of an HTTP request, and charges it for the request, its body and its response. It must enclose the
+// other wrappers.
+func (f *Filter) WrapScreen(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		r.Header.Del("Grpc-Metadata-" + gatewayCallKey)
-		isRenewal := r.URL.Path == keepAliveMethod || r.URL.Path == "/v3/lease/keepalive"
-		c, err := f.beginCall(r.Context(), f.conns.Find(r.Context()), r.Header, TokenOf(r), httpCallCost, isRenewal)
+		isGRPC, method, tokenHeaders := IsGRPC(r), r.URL.Path, grpcTokenHeaders
+		if !isGRPC {
+			method, tokenHeaders = cmp.Or(jsonMethods[method], method), httpTokenHeaders
+		}
+		id := takeIdentity(clientconn.FromContext(r.Context()), method, tokenHeaders, r.Header.Values, r.Header.Del)
+		if IsJSON(r) {
+			id.commonName, id.hasCertificate = "", false
+		}
+		c, err := f.screen(r.Context(), id, method, isGRPC, r.Header, httpCallCost)
+		defer c.End()
+		if c.isLimited() && r.ProtoMajor == 2 { // Otherwise the server would wait for the client's window after the charge has ended.
+			defer func() { _ = http.NewResponseController(w).Flush() }()
+		}
 		if err != nil {
 			WriteRefusal(w, r, err)
 			return
 		}
-		if c == nil {
+		if r = r.WithContext(c); !c.isLimited() {
 			next.ServeHTTP(w, r)
 			return
 		}
-		defer c.End()
-		id := strconv.FormatUint(f.lastCallID.Add(1), 10)
-		f.httpCalls.Store(id, c)
-		defer f.httpCalls.Delete(id)
-		r = r.WithContext(c)
-		r.Header.Set("Grpc-Metadata-"+gatewayCallKey, id)
 		r.Body = meteredBody{r.Body, c}
 		if next.ServeHTTP(meteredResponse{cancelableResponse{w, c}, c}, r); c.refused.Load() {
 			w.Header().Del("Grpc-Status")
@@ -42,16 +48,6 @@ func (f *Filter) WrapMemory(next http.Handler) http.Handler {
 			WriteRefusal(w, r, errCallerMemory)
 		}
 	})
-}
-
-// joinHTTPCall gives a call of the JSON gateway the charges of its HTTP request.
-func (f *Filter) joinHTTPCall(ctx context.Context, headers metadata.MD) context.Context {
-	for _, id := range headers[gatewayCallKey] {
-		if c, ok := f.httpCalls.Load(id); ok {
-			return context.WithValue(ctx, callKey{}, c)
-		}
-	}
-	return ctx
 }
 
 type meteredBody struct {
@@ -76,6 +72,9 @@ func (w meteredResponse) Write(b []byte) (int, error) {
 	defer w.call.Sent(len(b))
 	return w.cancelableResponse.Write(b)
 }
+
+// messagePrefixBytes precede each gRPC message: a flag, and the length.
+const messagePrefixBytes = 5
 
 // pacedBody is the body of a gRPC call that stays at most one message ahead of its handler. Behind an HTTP server, gRPC reads
 // a body into a buffer without a limit, so flow control would never hold the client back.

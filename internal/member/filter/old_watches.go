@@ -32,10 +32,10 @@ type historyLoad struct {
 }
 
 func newHistoryLoad(label string) *historyLoad {
-	newAccount := func() scanAccount {
-		return scanAccount{share: newShare(blockingSecondsTotal.WithLabelValues(label)), turn: semaphore.NewWeighted(1)}
+	return &historyLoad{
+		listing: semaphore.NewWeighted(1), searching: semaphore.NewWeighted(1),
+		newWatches: scanAccount{share: newShare(label)}, slowStreams: scanAccount{share: newShare(label)},
 	}
-	return &historyLoad{listing: semaphore.NewWeighted(1), searching: semaphore.NewWeighted(1), newWatches: newAccount(), slowStreams: newAccount()}
 }
 
 // listInTurn returns next, limited to one call of history.Method or history.WritersMethod for the user.
@@ -108,18 +108,19 @@ func (f *Filter) chargeScans(r *request, a *scanAccount, unsearched forecast) (f
 	if found, err = f.search(r, unsearched, found); err != nil || a.joinScan(found) { // The history grows during each wait.
 		return found, err
 	}
-	err = a.share.spend(r.ctx, math.MaxInt64, func() (time.Duration, error) {
-		found, err = f.search(r, unsearched, found)
-		return a.payScan(found), err
-	})
+	// Watches are admitted faster than their scans begin, so the writes since the last admission would not show a victim.
+	if err := a.payDebt(r.ctx, time.Now().Add(math.MaxInt64), func() bool { return f.hasWriteOfOthers(r.caller.name, f.recentIndex.Load()) }); err != nil {
+		return found, err
+	}
+	found, err = f.search(r, unsearched, found)
+	a.paidUntil, a.paid, a.spare = time.Now().Add(scanInterval), found.scanTime, found.scanTime
+	a.charge(found.scanTime + found.eventTime)
 	return found, err
 }
 
 // scanAccount charges a user for scans. Watches that arrive together are served by the same scans, and pay for them once.
 type scanAccount struct {
-	share *share
-	// turn guards the other fields. Watches wait here and not for the share, so that they can join the scan of the one before.
-	turn      *semaphore.Weighted
+	*share    // Its turn guards the other fields.
 	paidUntil time.Time
 	paid      time.Duration // the scanTime that was paid
 	spare     time.Duration // what further watches may add to it
@@ -133,16 +134,6 @@ func (a *scanAccount) joinScan(w forecast) bool {
 	}
 	a.spare -= added
 	return true
-}
-
-// payScan returns the blocking time of a watch. It must be called during the turn of the share.
-func (a *scanAccount) payScan(w forecast) time.Duration {
-	a.paidUntil, a.paid, a.spare = time.Now().Add(scanInterval), w.scanTime, w.scanTime
-	blocking := w.scanTime + w.eventTime
-	if beyondMax := maxPriceFactor*blocking - maxPrice; beyondMax > 0 { // Otherwise the scans could last longer than the debt.
-		a.share.paidAt = time.Now().Add(beyondMax)
-	}
-	return blocking
 }
 
 // watchSearch lets the users search the history in turn, with at most half of one processor.
@@ -232,7 +223,7 @@ func (b *backlog) addSend(start, end time.Time) bool {
 // Affects: 3.5, 3.6 and 3.7.
 func (s *stream) sendAndCharge(response *pb.WatchResponse) error {
 	start, b := time.Now(), &s.backlog
-	if err := s.ServerStream.SendMsg(response); err != nil {
+	if err := s.send(response); err != nil {
 		return err
 	}
 	if !b.addSend(start, time.Now()) {
@@ -243,7 +234,7 @@ func (s *stream) sendAndCharge(response *pb.WatchResponse) error {
 		return nil
 	}
 	s.mu.Lock()
-	keys, watches := s.reads[response.WatchId], len(s.reads)
+	keys, watches := s.reads[response.WatchId].access, len(s.reads)
 	s.mu.Unlock()
 	from, current := response.GetHeader().GetRevision(), s.filter.etcd.KV().Rev()
 	if from > b.end {

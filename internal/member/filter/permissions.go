@@ -19,13 +19,16 @@ const (
 	loginMethod     = "/etcdserverpb.Auth/Authenticate"
 	watchMethod     = "/etcdserverpb.Watch/Watch"
 	keepAliveMethod = "/etcdserverpb.Lease/LeaseKeepAlive"
+	revokeMethod    = "/etcdserverpb.Lease/LeaseRevoke"
+	alarmMethod     = "/etcdserverpb.Maintenance/Alarm"
 )
 
 // audience says who may call a method while authentication is on.
 type audience int
 
 const (
-	onlyRoot audience = iota
+	onlyRoot  audience = iota
+	localRoot          // as onlyRoot, for a method that needs no other member
 	anyUser
 	everybody
 )
@@ -52,12 +55,12 @@ var audiences = map[string]audience{
 	history.Method:                        anyUser,
 	history.WritersMethod:                 anyUser, // ListWriters checks the keys
 	"/etcdserverpb.Lease/LeaseGrant":      anyUser,
-	"/etcdserverpb.Lease/LeaseRevoke":     anyUser,
+	revokeMethod:                          anyUser,
 	keepAliveMethod:                       anyUser,
 	"/etcdserverpb.Lease/LeaseTimeToLive": anyUser,
 	"/etcdserverpb.Cluster/MemberList":    anyUser,
 	"/etcdserverpb.Maintenance/Status":    anyUser,
-	"/etcdserverpb.Maintenance/Alarm":     anyUser, // etcd allows only listing
+	alarmMethod:                           anyUser, // etcd allows only listing
 	"/etcdserverpb.Auth/AuthStatus":       anyUser,
 	"/etcdserverpb.Auth/UserGet":          anyUser, // etcd allows only the user itself
 	"/etcdserverpb.Auth/RoleGet":          anyUser, // etcd allows only the user's roles
@@ -68,6 +71,12 @@ var audiences = map[string]audience{
 	"/v3electionpb.Election/Leader":       anyUser,
 	"/v3electionpb.Election/Observe":      anyUser,
 	"/v3electionpb.Election/Resign":       anyUser,
+
+	"/debug":                               localRoot,
+	"/etcdserverpb.Maintenance/Snapshot":   localRoot,
+	"/etcdserverpb.Maintenance/Defragment": localRoot,
+	"/etcdserverpb.Maintenance/Hash":       localRoot,
+	"/etcdserverpb.Maintenance/HashKV":     localRoot,
 }
 
 // checkPermissions refuses the methods that are for root, and the writes that etcd would deny only after storing them in
@@ -76,7 +85,7 @@ func (f *Filter) checkPermissions(r *request) error {
 	switch {
 	case r.caller.isRoot:
 		return nil
-	case audiences[r.method] == onlyRoot:
+	case audiences[r.method] < anyUser:
 		return f.confirmDenial(r.ctx, func() error { return f.requireRoot(r.caller.name) })
 	case r.proposal.bytes > 0, r.method == history.Method: // etcd does not see the latter.
 		return f.confirmDenial(r.ctx, func() error { return f.requireAccess(r.caller.name, listAccesses(r.message)...) })

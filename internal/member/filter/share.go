@@ -3,90 +3,86 @@ package filter
 import (
 	"context"
 	"runtime"
-	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/semaphore"
 	"golang.org/x/sys/unix"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
-// etcd applies one proposal at a time, so all writes wait for a slow one. A share limits how often one user causes that.
-// See docs/decisions/0076-request-filter.md.
+// etcd applies one proposal at a time, so all writes wait for a slow one. A share splits the time between the user that causes this and
+// the others. It only delays, so that it never causes an error of its own. See docs/decisions/0076-request-filter.md.
 
 const (
-	// maxPriceFactor gives slow requests a twentieth of the time, so that they delay less than one write in a hundred.
-	maxPriceFactor = 20
-	// maxPrice keeps one large deletion from locking its user out for minutes.
-	maxPrice = 20 * time.Second
-	// maxShareWait is how long a request without a deadline waits for its share.
-	maxShareWait = 30 * time.Second
-	// shareSlots bounds the proposals of one user that were priced before the earlier ones were applied.
-	shareSlots = 64
+	// shareWindow is the blocking time that one user may have in flight, and the debt that it may have without a pause.
+	shareWindow = 50 * time.Millisecond
+	// maxSharePause is the longest time for which a request pauses in favor of other users.
+	maxSharePause = 10 * time.Second
 )
-
-var errShareExceeded = status.Error(codes.ResourceExhausted, "etcdserver: this user has used up its share of the time for writes; "+
-	"the request had no effect; retry later, or read fewer keys in transactions")
 
 // share is the account of one user's blocking time: the time for which it makes all writes wait.
 type share struct {
-	slots *semaphore.Weighted
-	// turn is held while a request waits for the debt and is priced, so that parallel requests are charged one after another.
+	// turn is held while a request waits, so that parallel requests are charged one after another. It guards paidAt and appliedIndex.
 	turn *semaphore.Weighted
-	// paidAt is when the debt ends. turn guards it.
+	// paidAt is when the debt ends.
 	paidAt time.Time
-	// leaseCheckTime is the last measured time.Duration of the permission checks for one put with a lease.
-	leaseCheckTime atomic.Int64
-	// hasFailedLookup is true from a failed lookup of leases until one succeeds.
-	hasFailedLookup atomic.Bool
+	// appliedIndex is that of the member at the last charge. Later entries of the log have waited for the charged request.
+	appliedIndex uint64
+
+	window          *semaphore.Weighted // nanoseconds
+	rehearsals      rehearsalCache
 	blockingSeconds prometheus.Counter
 }
 
-func newShare(blockingSeconds prometheus.Counter) *share {
-	return &share{slots: semaphore.NewWeighted(shareSlots), turn: semaphore.NewWeighted(1), blockingSeconds: blockingSeconds}
+func newShare(label string) *share {
+	return &share{turn: semaphore.NewWeighted(1), window: semaphore.NewWeighted(int64(shareWindow)), blockingSeconds: blockingSecondsTotal.WithLabelValues(label)}
 }
 
 // hasShare reports whether the time of a request is limited.
 func (r *request) hasShare() bool { return r.caller.authenticated && !r.caller.isRoot }
 
-// price returns how long a user must abstain after blocking all writes. It grows with the square, as the mean delay of the
-// other users does (the Pollaczek-Khinchine formula). So requests below a millisecond, such as locks, are never slowed down.
-func price(blocking time.Duration) time.Duration {
-	factor := min(float64(blocking)/float64(time.Millisecond), maxPriceFactor)
-	return min(time.Duration(float64(blocking)*factor), maxPrice)
+// payDebt waits until the debt ends. It forgives the rest once no other user writes, or at giveUp. The caller must hold the turn.
+func (s *share) payDebt(ctx context.Context, giveUp time.Time, hasVictim func() bool) error {
+	const recheckInterval = 250 * time.Millisecond
+	for time.Until(s.paidAt) > shareWindow {
+		if !time.Now().Before(giveUp) || !hasVictim() {
+			s.paidAt = time.Time{}
+		} else if err := sleep(ctx, min(time.Until(s.paidAt)-shareWindow, recheckInterval, time.Until(giveUp))); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-// spend waits until the user is out of debt, and then charges the blocking time that estimate returns, even with an error.
-// It returns errShareExceeded after longestWait, and a gRPC status if the client gives up.
-func (s *share) spend(ctx context.Context, longestWait time.Duration, estimate func() (time.Duration, error)) error {
-	waiting, cancel := context.WithTimeout(ctx, longestWait)
-	defer cancel()
-	if !s.turn.TryAcquire(1) && s.turn.Acquire(waiting, 1) != nil {
-		return explainWait(ctx)
-	}
-	defer s.turn.Release(1)
-	if debt := time.Until(s.paidAt.Add(-burst)); debt > 0 && sleep(waiting, debt) != nil {
-		return explainWait(ctx)
-	}
-	blocking, err := estimate()
+// charge leaves the other users as much time as a request takes. The caller must hold the turn.
+func (s *share) charge(blocking time.Duration) {
 	s.blockingSeconds.Add(blocking.Seconds())
-	if now := time.Now(); s.paidAt.Before(now) {
-		s.paidAt = now
-	}
-	if s.paidAt = s.paidAt.Add(price(blocking)); err == nil && ctx.Err() != nil { // The estimate may be incomplete.
-		return explainWait(ctx)
-	}
-	return err
+	s.paidAt = time.Now().Add(max(0, time.Until(s.paidAt)) + 2*blocking)
 }
 
-// explainWait returns the error of a request that has stopped waiting for its share.
-func explainWait(ctx context.Context) error {
-	if err := ctx.Err(); err != nil {
-		return status.FromContextError(err).Err()
-	}
-	return errShareExceeded
+// hasWriteOfOthers reports whether the raft log has a proposal of another user after an index. It may come from any member.
+func (f *Filter) hasWriteOfOthers(user string, index uint64) (found bool) {
+	const headerField, usernameField = 100, 2 // in etcd's raft_internal.proto
+	etcdline.VisitLogBackward(f.etcd, index, func(entry []byte) bool {
+		name := findField(findField(entry, headerField), usernameField)
+		found = len(name) > 0 && string(name) != user
+		return !found
+	})
+	return found
+}
+
+// findField returns a length-delimited field of an encoded message, or nil.
+func findField(encoded []byte, wanted protowire.Number) (found []byte) {
+	_ = scanFields(encoded, func(number protowire.Number, value []byte) error { // Some entries are not requests.
+		if number == wanted {
+			found = value
+		}
+		return nil
+	})
+	return found
 }
 
 // measureCPU returns the processor time of work. Unlike the wall clock, it does not charge a user for a slow disk, a

@@ -1,96 +1,56 @@
 package filter
 
 import (
-	"context"
 	"errors"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 )
 
-func newTestShare() *share {
-	return newShare(prometheus.NewCounter(prometheus.CounterOpts{Name: "test"}))
-}
-
-// TestShareOfTime sends 100 requests at once, and measures when the last one passes.
-func TestShareOfTime(t *testing.T) {
-	for blocking, want := range map[time.Duration]time.Duration{
-		100 * time.Microsecond: 0,
-		5 * time.Millisecond:   99*25*time.Millisecond - burst,
-		100 * time.Millisecond: 99*2*time.Second - burst,
-		time.Minute:            99*maxPrice - burst,
+// TestShareNeedsVictim passes 100 requests of 100 ms, and measures their pauses.
+func TestShareNeedsVictim(t *testing.T) {
+	const blocking = 100 * time.Millisecond
+	for name, c := range map[string]struct{ victimFor, patience, want time.Duration }{
+		"no victim":           {0, time.Hour, 0},
+		"a victim":            {time.Hour, time.Hour, 99*2*blocking - shareWindow},
+		"a victim that stops": {time.Second, time.Hour, 6*2*blocking - shareWindow},
+		"a deadline":          {time.Hour, time.Second, time.Second},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			s, start := newTestShare(), time.Now()
-			var senders sync.WaitGroup
+			s, start := newShare("test"), time.Now()
 			for range 100 {
-				senders.Go(func() {
-					must(t, s.spend(t.Context(), time.Hour, func() (time.Duration, error) { return blocking, nil }))
-				})
+				must(t, s.payDebt(t.Context(), start.Add(c.patience), func() bool { return time.Since(start) < c.victimFor }))
+				s.charge(blocking)
 			}
-			if senders.Wait(); time.Since(start) != want {
-				t.Errorf("requests of %s have passed after %s, want %s", blocking, time.Since(start), want)
+			if time.Since(start) != c.want {
+				t.Errorf("%s: the requests have passed after %s, want %s", name, time.Since(start), c.want)
 			}
 		})
 	}
 }
 
-func TestShareHonorsDeadlines(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s, estimates := newTestShare(), 0
-		estimate := func() (time.Duration, error) { estimates++; return time.Second, errBlocksTooLong }
-		if err := s.spend(t.Context(), 0, estimate); !errors.Is(err, errBlocksTooLong) {
-			t.Errorf("the first request has %v", err)
-		}
-		start := time.Now()
-		if err := s.spend(t.Context(), time.Second, estimate); !errors.Is(err, errShareExceeded) {
-			t.Errorf("a refused request was not charged: %v", err)
-		}
-		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-		defer cancel()
-		if err := s.spend(ctx, time.Hour, estimate); status.Code(err) != codes.DeadlineExceeded || time.Since(start) != 2*time.Second || estimates != 1 {
-			t.Errorf("got %v after %s and %d estimates", err, time.Since(start), estimates)
+// TestVictimsAreFoundInTheLog also fails if a release of etcd changes the internals that hasWriteOfOthers reads.
+func TestVictimsAreFoundInTheLog(t *testing.T) {
+	runEtcd(t, t.TempDir(), func(e filteredEtcd) {
+		f, auth := New(e.Server, Config{Member: healthyMember{}}), pb.NewAuthClient(e.conn)
+		_, addErr := auth.UserAdd(t.Context(), &pb.AuthUserAddRequest{Name: "root", Password: "secret"})
+		_, grantErr := auth.UserGrantRole(t.Context(), &pb.AuthUserGrantRoleRequest{User: "root", Role: "root"})
+		_, enableErr := auth.AuthEnable(t.Context(), &pb.AuthEnableRequest{})
+		must(t, errors.Join(addErr, grantErr, enableErr))
+		before := e.Server.CommittedIndex()
+		_, err := e.Server.Put(AsRoot(t.Context()), &pb.PutRequest{Key: []byte("k")})
+		must(t, err)
+		if !f.hasWriteOfOthers("blue", before) || f.hasWriteOfOthers("root", before) || f.hasWriteOfOthers("blue", e.Server.CommittedIndex()) {
+			t.Error("only a later write of another user is a victim")
 		}
 	})
 }
 
-// TestProposalsTakeTurns verifies that proposals are priced only after those that can change their price were applied.
-func TestProposalsTakeTurns(t *testing.T) {
-	for name, c := range map[string]struct {
-		work     workload
-		parallel int64
-	}{
-		"a put with a lease":    {workload{parts: 1, leasedPuts: 1}, 64},
-		"a lock":                {workload{parts: 5, leasedPuts: 1, ranges: 2}, 16},
-		"128 puts":              {workload{parts: 128}, 4},
-		"100 puts with a lease": {workload{parts: 100, leasedPuts: 100}, 1},
-		"two kept values":       {workload{parts: 2, rewrites: 2}, 1},
-	} {
-		if got := shareSlots / c.work.slots(); c.work.isSimple() || got != c.parallel {
-			t.Errorf("%s: %d run in parallel, want %d", name, got, c.parallel)
-		}
-	}
-}
-
-func TestFailedLeaseLookupIsRepeated(t *testing.T) {
-	s := newTestShare()
-	countLookups := func(leasedPuts int) (count int) {
-		for range 100 {
-			if s.isLeaseLookupDue(leasedPuts) {
-				count++
-			}
-		}
-		return count
-	}
-	sampled := countLookups(1)
-	s.hasFailedLookup.Store(true)
-	if repeated, unleased := countLookups(1), countLookups(0); sampled == 100 || repeated != 100 || unleased != 0 {
-		t.Errorf("100 requests cause %d lookups, %d after a failure, and %d without a lease", sampled, repeated, unleased)
+func TestFailedRehearsalIsNotFree(t *testing.T) {
+	if priceRehearsal(time.Microsecond, errDatabaseClosed) <= freeBlockingTime {
+		t.Error("a proposal that could not be rehearsed never waits")
 	}
 }
 

@@ -3,11 +3,12 @@ package filter
 import (
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"sync"
+	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -28,38 +29,63 @@ func (f *Filter) ServeStream(srv any, inner grpc.ServerStream, info *grpc.Stream
 	defer f.recoverIfStopping(&err)
 	ctx, cancel := context.WithCancelCause(inner.Context())
 	defer cancel(nil)
-	version := f.AuthVersion()
-	opening := f.newRequest(ctx, info.FullMethod, nil, f.identify(ctx, info.FullMethod))
+	if body, ok := ctx.Value(pacedBodyKey{}).(*pacedBody); ok {
+		inner = pacedStream{inner, body}
+	}
+	opening := f.newRequest(ctx, info.FullMethod, nil)
 	opening.opensStream = true
 	if err := f.runChecks(opening); err != nil {
 		opening.load.requests.Inc()
 		return f.refuseStream(inner, opening, err)
 	}
-	s := &stream{ServerStream: inner, filter: f, opening: opening, cancel: cancel, caller: opening.caller, verified: version, reads: map[int64]access{}}
+	s := &stream{ServerStream: inner, filter: f, opening: opening, call: callOf(ctx), cancel: cancel, caller: opening.caller, reads: map[int64]openRead{}}
 	f.streams.Store(s, nil)
 	defer s.close()
 	s.verify() // Sweep may have run before the stream was stored.
-	if err = next(srv, s); errors.Is(context.Cause(ctx), errRevoked) {
+	err = next(srv, s)
+	for errors.Is(err, rpctypes.ErrGRPCAuthOldRevision) && s.renewal.retry() { // See maxAttempts.
+		err = next(srv, s)
+	}
+	if errors.Is(context.Cause(ctx), errRevoked) {
 		return errRevoked
 	}
 	return err
 }
 
-// stream tracks what a client reads through one stream. It keeps the user instead of the token, because a watch may
-// outlive a token.
+// renewal is the last request on a stream of lease renewals. etcd ends its handler if a renewal fails, so a new one receives it again.
+type renewal struct {
+	lease    int64
+	attempts int
+	isDue    bool
+}
+
+func (r *renewal) retry() bool {
+	r.isDue = r.attempts > 0 && r.attempts < maxAttempts
+	return r.isDue
+}
+
+// openRead is a watch, or what another stream delivers.
+type openRead struct {
+	access
+	cost      int64 // in the caller's share of the memory
+	isRefused bool  // because that share is full
+}
+
+// stream tracks what a client reads through one stream. It outlives the expiry of its token.
 type stream struct {
 	grpc.ServerStream
 	filter  *Filter
 	opening *request
+	call    *call
 	cancel  context.CancelCauseFunc
 
-	mu       sync.Mutex
-	caller   caller
-	verified etcd.AuthVersion // permits caller and reads
-	pending  []access         // etcd answers each request to create a watch, in order
-	reads    map[int64]access // by watch ID; other streams have at most one
+	mu      sync.Mutex
+	caller  caller             // its state permits reads
+	pending []openRead         // etcd answers each request to create a watch, in order
+	reads   map[int64]openRead // by watch ID; other streams have at most one
 
 	backlog backlog
+	renewal renewal
 }
 
 func (s *stream) Context() context.Context { return s.opening.ctx }
@@ -74,10 +100,19 @@ func (s *stream) close() {
 }
 
 func (s *stream) RecvMsg(message any) error {
+	if s.renewal.isDue {
+		message.(*pb.LeaseKeepAliveRequest).ID = s.renewal.lease
+		s.renewal.isDue, s.renewal.attempts = false, s.renewal.attempts+1
+		s.verify()
+		return s.Context().Err()
+	}
 	if err := s.ServerStream.RecvMsg(message); err != nil {
 		return err
 	}
-	r := &request{ctx: s.Context(), method: s.opening.method, message: message, caller: s.verify(), load: s.opening.load}
+	r := &request{ctx: s.Context(), method: s.opening.method, message: message, undecoded: takeUndecoded(message), caller: s.verify(), load: s.opening.load}
+	if s.call.isLimited() {
+		s.call.consume(messagePrefixBytes + int64(len(r.undecoded)) + encodedSize(message))
+	}
 	if err := r.ctx.Err(); err != nil {
 		return err
 	}
@@ -88,30 +123,63 @@ func (s *stream) RecvMsg(message any) error {
 	defer s.mu.Unlock()
 	switch m := message.(type) {
 	case *pb.WatchRequest:
-		if create := m.GetCreateRequest(); create != nil {
-			if len(create.Key) == 0 {
-				create.Key = []byte{0} // as in etcd
-			}
-			s.pending = append(s.pending, access{key: create.Key, end: create.RangeEnd})
+		if m.GetCreateRequest() != nil {
+			s.pending = append(s.pending, s.chargeWatch(m))
 		}
+	case *pb.LeaseKeepAliveRequest:
+		s.renewal = renewal{lease: m.ID, attempts: 1}
 	case *pb.RangeRequest:
-		s.reads[0] = access{key: m.Key, end: m.RangeEnd}
+		s.reads[0] = openRead{access: access{key: m.Key, end: m.RangeEnd}}
 	case *v3electionpb.LeaderRequest:
-		s.reads[0] = readCandidates(m.Name)
+		s.reads[0] = openRead{access: readCandidates(m.Name)}
 	}
 	return nil
 }
 
+// chargeWatch replaces a watch for which the caller has no room by one for an empty range. etcd rejects that in the order of its other
+// responses, and the open watches continue.
+func (s *stream) chargeWatch(request *pb.WatchRequest) openRead {
+	create := request.GetCreateRequest()
+	if len(create.Key) == 0 {
+		create.Key = []byte{0} // as in etcd
+	}
+	read := openRead{access: access{key: create.Key, end: create.RangeEnd}}
+	if !s.call.isLimited() {
+		return read
+	}
+	if read.cost = watchCost + 2*encodedSize(request); s.call.hold(read.cost) { // etcd copies the key.
+		return read
+	}
+	s.call.share.load.countRefusal(memoryCheck)
+	request.RequestUnion = &pb.WatchRequest_CreateRequest{CreateRequest: &pb.WatchCreateRequest{Key: []byte{1}, RangeEnd: []byte{1}}}
+	return openRead{isRefused: true}
+}
+
 func (s *stream) SendMsg(message any) error {
 	s.verify()
-	if response, ok := message.(*pb.WatchResponse); ok && !s.trackWatch(response) {
+	response, isWatch := message.(*pb.WatchResponse)
+	if isWatch && !s.trackWatch(response) {
 		s.cancel(errRevoked)
 	}
 	if errors.Is(context.Cause(s.Context()), errRevoked) {
 		return s.Context().Err()
 	}
-	if response, ok := message.(*pb.WatchResponse); ok {
+	if isWatch {
 		return s.sendAndCharge(response)
+	}
+	return s.send(message)
+}
+
+// send waits for room before gRPC encodes a large message. Until then, all watches share one copy of an event.
+func (s *stream) send(message any) error {
+	if s.call.isLimited() {
+		size := encodedSize(message)
+		for size >= largeResponseBytes && !s.call.hasRoomForResponse() {
+			if err := sleep(s.Context(), 10*responsePoll); err != nil {
+				return err
+			}
+		}
+		s.call.queue(size)
 	}
 	return s.ServerStream.SendMsg(message)
 }
@@ -120,21 +188,26 @@ func (s *stream) SendMsg(message any) error {
 func (s *stream) trackWatch(response *pb.WatchResponse) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	_, isOpen := s.reads[response.WatchId]
+	open, isOpen := s.reads[response.WatchId]
 	switch {
 	case response.Created && len(s.pending) > 0:
 		read := s.pending[0]
-		s.pending = slices.Delete(s.pending, 0, 1)
+		if s.pending = slices.Delete(s.pending, 0, 1); read.isRefused {
+			response.CancelReason = errCallerMemory.Error()
+		}
 		if response.Canceled { // A rejected request may have the ID of an open watch.
+			s.call.release(read.cost)
 			return true
 		}
+		read.cost += open.cost
 		if s.reads[response.WatchId] = read; !isOpen {
 			s.opening.load.watches.Inc()
 		}
-		return s.caller.refusal == nil && s.filter.requireAccess(s.caller.name, read) == nil
+		return s.caller.refusal == nil && s.filter.requireAccess(s.caller.name, read.access) == nil
 	case response.Canceled && response.CompactRevision == 0 && isOpen:
 		// Only the answer to a cancellation is in order with those to creations. A compaction may concern an earlier watch
-		// with the same ID.
+		// with the same ID, and etcd keeps a compacted watch until its client cancels it.
+		s.call.release(open.cost)
 		delete(s.reads, response.WatchId)
 		s.opening.load.watches.Dec()
 	}
@@ -144,36 +217,73 @@ func (s *stream) trackWatch(response *pb.WatchResponse) bool {
 // reverify is verify without its shortcut. While etcd applies a snapshot, the version can be newer than the permissions.
 func (s *stream) reverify() {
 	s.mu.Lock()
-	s.verified = etcd.AuthVersion{}
+	s.caller.state = authState{}
 	s.mu.Unlock()
 	s.verify()
 }
 
-// verify ends the stream if the users have changed so that it is no longer permitted. It returns the caller with its
-// current account.
+// verify ends the stream if the users have changed so that it is no longer permitted. It returns the current caller.
 func (s *stream) verify() caller {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	version := s.filter.AuthVersion()
+	state := s.filter.authState()
 	switch {
-	case version == s.verified:
-	case !version.Enabled:
+	case state == s.caller.state:
+	case !state.Enabled:
 		s.caller.limits = etcd.UserLimits{}
-	case s.caller.refusal != nil || audiences[s.opening.method] == everybody: // These streams deliver no data.
-	case !s.refreshAccount():
+	case audiences[s.opening.method] == everybody: // These streams deliver no data.
+	case !s.refreshCaller():
 		s.cancel(errRevoked)
 	}
-	s.verified = version
+	s.caller.state = state
 	return s.caller
 }
 
-// refreshAccount returns false if the user was deleted, has lost a permission that the stream needs, or has logged in with
-// a password that is no longer its own.
-func (s *stream) refreshAccount() bool {
-	current, err := s.filter.findAccount(s.caller.name)
-	if err != nil || s.caller.hasToken && current.password != s.caller.password {
+// refreshCaller returns false if the user was deleted, has lost a permission that the stream needs, or its token is no longer valid.
+func (s *stream) refreshCaller() bool {
+	current := s.filter.findCaller(s.caller.identity)
+	if current.refusal != nil || current.name != s.caller.name {
 		return false
 	}
-	s.caller.account = current
-	return current.isRoot || audiences[s.opening.method] != onlyRoot && s.filter.requireAccess(s.caller.name, slices.Collect(maps.Values(s.reads))...) == nil
+	if s.caller = current; current.isRoot {
+		return true
+	}
+	for _, read := range s.reads {
+		if s.filter.requireAccess(current.name, read.access) != nil {
+			return false
+		}
+	}
+	return audiences[s.opening.method] >= anyUser
+}
+
+// firstWatchTimeout is how long a stranger may take to request a watch on its stream.
+const firstWatchTimeout = 5 * time.Second
+
+// refuseStream returns the status that ends a stream whose opening is refused. For a stranger, it first rejects one watch
+// as etcd does, because clients look there for the reason to log in again.
+func (f *Filter) refuseStream(inner grpc.ServerStream, opening *request, refusal error) error {
+	hasNoUser := errors.Is(refusal, opening.caller.refusal) && status.Code(refusal) != codes.Unavailable && !errors.Is(refusal, errAuthOff)
+	if opening.method != watchMethod || !hasNoUser {
+		return refusal
+	}
+	requested := make(chan bool, 1)
+	go func() { // RecvMsg returns when the stream ends.
+		request := &pb.WatchRequest{}
+		requested <- inner.RecvMsg(request) == nil && (request.GetCreateRequest() != nil || takeUndecoded(request) != nil)
+	}()
+	select {
+	case isCreate := <-requested:
+		if !isCreate {
+			return refusal
+		}
+	case <-time.After(firstWatchTimeout):
+		return refusal
+	}
+	const noWatchID = -1 // clientv3.InvalidWatchID
+	rejection := &pb.WatchResponse{Header: f.newHeader(), WatchId: noWatchID, Created: true, Canceled: true, CancelReason: refusal.Error()}
+	if err := inner.SendMsg(rejection); err != nil {
+		return err
+	}
+	// Any other code can deadlock etcd's Go client directly after a rejection. A client opens a new stream only for its remaining watches.
+	return status.Error(codes.Unavailable, status.Convert(refusal).Message())
 }

@@ -37,7 +37,7 @@ type loadTable struct {
 	byName map[string]*userLoad
 }
 
-func (t *loadTable) find(c caller) *userLoad {
+func (t *loadTable) find(c *caller) *userLoad {
 	name := c.name
 	if name == "" || c.refusal != nil {
 		name = anonymousLabel
@@ -62,7 +62,7 @@ func (t *loadTable) find(c caller) *userLoad {
 	if t.byName[name] == nil {
 		t.byName[name] = &userLoad{
 			label: label, requests: requestsTotal.WithLabelValues(label), writtenBytes: writtenBytesTotal.WithLabelValues(label),
-			watches: openWatches.WithLabelValues(label), share: newShare(blockingSecondsTotal.WithLabelValues(label)), history: newHistoryLoad(label),
+			watches: openWatches.WithLabelValues(label), share: newShare(label), history: newHistoryLoad(label),
 		}
 	}
 	return t.byName[name]

@@ -128,7 +128,7 @@ func (f *Filter) logUnconfirmedDeletion(r *request, err error) {
 
 // writerName falls back to the certificate of a client of the JSON API, which has no user while authentication is off.
 func (c *caller) writerName() string {
-	if c.name == "" && c.conn != nil {
+	if c.name == "" {
 		return c.conn.CommonName()
 	}
 	return c.name

@@ -136,7 +136,7 @@ func newAnsweredPut(t testing.TB) (*request, func(context.Context, any) (any, er
 	must(t, err)
 	defer func() { _ = conn.Close() }()
 	response := &pb.PutResponse{Header: &pb.ResponseHeader{Revision: 2}}
-	return &request{message: &pb.PutRequest{}, caller: caller{name: "orders", conn: clientconn.NewTable(nil, 0).Wrap(conn)}},
+	return &request{message: &pb.PutRequest{}, caller: caller{name: "orders", identity: identity{conn: clientconn.NewTable(nil, 0).Wrap(conn)}}},
 		func(context.Context, any) (any, error) { return response, nil }
 }
 

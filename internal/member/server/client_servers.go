@@ -83,10 +83,10 @@ func (s *Server) newClientServers() (*clientServers, error) {
 	return c, nil
 }
 
-// newNoCertServer returns base with the limits before a login, and with small buffers.
+// newNoCertServer returns base with small buffers.
 func (s *Server) newNoCertServer(base *http.Server) *http.Server {
 	return &http.Server{
-		Handler: s.filter.WrapAnonymous(base.Handler), ConnContext: base.ConnContext,
+		Handler: base.Handler, ConnContext: base.ConnContext,
 		ReadHeaderTimeout: base.ReadHeaderTimeout, ErrorLog: base.ErrorLog, MaxHeaderBytes: bounds.MaxHeaderBytes, DisableGeneralOptionsHandler: true,
 		HTTP2: &http.HTTP2Config{
 			MaxConcurrentStreams: base.HTTP2.MaxConcurrentStreams, MaxReadFrameSize: base.HTTP2.MaxReadFrameSize,
@@ -102,7 +102,7 @@ func (s *Server) newGRPCServer(streamCtx context.Context, workers uint32) *grpc.
 	options := []grpc.ServerOption{
 		grpc.Creds(establishedTLS{}), grpc.ConnectionTimeout(prefaceTimeout), grpc.NumStreamWorkers(workers),
 		grpc.ChainUnaryInterceptor(s.interceptRequest),
-		endStreams(streamCtx), grpc.ChainStreamInterceptor(filter.MeterStream, s.filter.ServeStream), s.Clients.snapshotReads.interceptor(s.sendSnapshot),
+		endStreams(streamCtx), grpc.ChainStreamInterceptor(s.filter.ServeStream), s.Clients.snapshotReads.interceptor(s.sendSnapshot),
 	}
 	if c.GRPCKeepAliveMinTime > 0 {
 		options = append(options, grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: c.GRPCKeepAliveMinTime}))

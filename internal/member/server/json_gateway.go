@@ -6,13 +6,15 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/gorilla/websocket"
 	"go.etcd.io/etcd/pkg/v3/debugutil"
 	"go.etcd.io/etcd/pkg/v3/httputil"
+	"go.etcd.io/etcd/server/v3/auth"
 	"go.etcd.io/etcd/server/v3/embed"
+	"go.etcd.io/etcd/server/v3/etcdserver"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/etcdhttp"
 	"google.golang.org/grpc"
 
-	"github.com/quorate/quorate/internal/member/clientconn"
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/filter"
 )
@@ -26,34 +28,49 @@ func (s *Server) newHTTPHandler(streamCtx context.Context, grpcServer *grpc.Serv
 		return nil, fmt.Errorf("serve etcd's API in JSON: %w", err)
 	}
 	log, config := s.GetLogger(), s.Config()
-	api = serveWebSockets(s.filter.WrapMemory(s.filter.WrapJSON(clientconn.WrapGateway(api))))
+	api = s.filter.WrapJSON(api)
 	mux, endpoints := http.NewServeMux(), http.NewServeMux()
-	mux.Handle("/", s.filter.WrapMemory(s.filter.WrapEndpoints(endpoints)))
+	mux.Handle("/", s.filter.WrapEndpoints(endpoints))
 	mux.Handle("/v3/", api)
-	mux.HandleFunc("/v3beta/", func(w http.ResponseWriter, r *http.Request) {
-		r.URL.Path = "/v3/" + strings.TrimPrefix(r.URL.Path, "/v3beta/")
-		api.ServeHTTP(w, r)
-	})
 	etcdline.HandleVersion(log, endpoints, s.Server)
-	etcdhttp.HandleHealth(log, endpoints, s.Server)
+	etcdhttp.HandleHealth(log, endpoints, tokenlessHealth{s.Server})
 	etcdhttp.HandleMetrics(endpoints)
 	if config.EnablePprof {
 		for path, handler := range debugutil.PProfHandlers() {
 			endpoints.Handle(path, handler)
 		}
 	}
-	grpcHandler, httpHandler := s.filter.WrapMemory(s.filter.WrapGRPC(grpcServer)), s.enforceHostWhitelist(embed.WrapCORS(config.CORS, mux))
+	grpcHandler := s.filter.WrapScreen(s.filter.WrapGRPC(grpcServer))
+	httpHandler := s.filter.WrapScreen(s.enforceHostWhitelist(embed.WrapCORS(config.CORS, mux)))
+	webSocketHandler := s.enforceHostWhitelist(serveWebSockets(s.filter.WrapScreen(api))) // A browser can read a refusal only as a message.
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if streamCtx.Err() != nil {
 			w.Header().Set("Connection", "close")
 		}
-		if filter.IsGRPC(r) {
-			grpcHandler.ServeHTTP(w, r)
-			return
+		if path, ok := strings.CutPrefix(r.URL.Path, "/v3beta/"); ok {
+			r.URL.Path = "/v3/" + path
 		}
-		httpHandler.ServeHTTP(w, r)
+		switch {
+		case filter.IsGRPC(r):
+			grpcHandler.ServeHTTP(w, r)
+		case filter.IsJSON(r) && r.ProtoMajor == 1 && websocket.IsWebSocketUpgrade(r):
+			webSocketHandler.ServeHTTP(w, r)
+		default:
+			httpHandler.ServeHTTP(w, r)
+		}
 	}), nil
 }
+
+// tokenlessHealth lets etcd's health checks read as root without a token. etcd would keep one for five minutes after each request.
+//
+// Affects: 3.5, 3.6 and 3.7.
+type tokenlessHealth struct{ *etcdserver.EtcdServer }
+
+func (h tokenlessHealth) AuthStore() auth.AuthStore { return tokenlessAuth{h.EtcdServer.AuthStore()} }
+
+type tokenlessAuth struct{ auth.AuthStore }
+
+func (tokenlessAuth) WithRoot(ctx context.Context) context.Context { return filter.AsRoot(ctx) }
 
 // enforceHostWhitelist applies etcd's host-whitelist. Without TLS, a web page could otherwise reach etcd through DNS
 // rebinding.

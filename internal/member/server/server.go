@@ -90,7 +90,7 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 	}
 	s.startTime, s.conns = time.Now(), clientconn.NewTable(s.admitWithoutCertificate, cgroup.MemoryLimit())
 	s.filter = filter.New(s.Server, filter.Config{
-		Member: s, Conns: s.conns, TokenKey: tokenKey, TokenTTL: config.tokenTTL(), OwnFence: config.Fence,
+		Member: s, TokenKey: tokenKey, TokenTTL: config.tokenTTL(), OwnFence: config.Fence,
 		CallerMemory: cmp.Or(config.CallerMemory, filter.CallerMemory(cgroup.MemoryLimit())),
 	})
 	s.startVolumeMonitor(maxWALs, log)

@@ -17,10 +17,6 @@ import (
 func serveWebSockets(api http.Handler) http.Handler {
 	upgrader := websocket.Upgrader{Subprotocols: []string{"Bearer"}, CheckOrigin: func(*http.Request) bool { return true }} // as in etcd
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !websocket.IsWebSocketUpgrade(r) {
-			api.ServeHTTP(w, r)
-			return
-		}
 		conn, err := upgrader.Upgrade(w, r, nil)
 		if err != nil {
 			return // Upgrade has responded.
@@ -36,11 +32,12 @@ func serveWebSockets(api http.Handler) http.Handler {
 			_ = messages.Close()
 		}()
 		inner := r.WithContext(ctx)
-		inner.Method, inner.Body, inner.ContentLength, inner.Header = http.MethodPost, body, -1, http.Header{}
+		inner.Method, inner.Body, inner.ContentLength, inner.Header = http.MethodPost, body, -1, r.Header.Clone()
+		// A browser cannot set headers, so etcd also takes the token from a cookie or from the subprotocol.
 		if cookie, err := r.Cookie("token"); err == nil {
 			inner.Header.Set("Authorization", cookie.Value)
-		} else if token := filter.TokenOf(r); token != "" {
-			inner.Header.Set("Authorization", token)
+		} else if _, token, _ := strings.Cut(r.Header.Get("Sec-WebSocket-Protocol"), "Bearer,"); token != "" {
+			inner.Header.Set("Authorization", strings.TrimSpace(token))
 		}
 		response := &webSocketResponse{conn: conn, header: http.Header{}}
 		api.ServeHTTP(response, inner)
