@@ -58,7 +58,8 @@ func run(args []string) int {
 		return 2
 	}
 	level := zap.NewAtomicLevel()
-	log := member.NewLogger(os.Stderr, level)
+	log := member.NewProcessLogger(level)
+	defer func() { _ = log.Sync() }() // A pipe cannot be synced.
 	m, err := member.New(config, log, level)
 	if err != nil {
 		log.Error("member cannot start", zap.Error(err))

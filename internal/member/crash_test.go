@@ -90,7 +90,9 @@ func runMember(encoded string) int {
 		return 3
 	}
 	level := zap.NewAtomicLevel()
-	agent, err := New(config, NewLogger(os.Stderr, level), level)
+	log := NewProcessLogger(level)
+	defer func() { _ = log.Sync() }()
+	agent, err := New(config, log, level)
 	if err != nil {
 		return 3
 	}

@@ -4,54 +4,72 @@ import (
 	"fmt"
 	"io"
 	"log"
-	"strings"
+	"os"
 	"time"
 
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
+	"go.uber.org/zap/zapgrpc"
 	"golang.org/x/time/rate"
+	"google.golang.org/grpc/grpclog"
 )
 
-// NewLogger returns the JSON logger for both the agent and etcd.
+// NewLogger returns the JSON logger for both the agent and etcd. It has a rate limit, and Sync reports the last dropped entries.
 func NewLogger(out io.Writer, level zap.AtomicLevel) *zap.Logger {
 	encoding := zap.NewProductionEncoderConfig()
 	encoding.EncodeTime = zapcore.RFC3339NanoTimeEncoder
 	encoding.EncodeDuration = zapcore.StringDurationEncoder
-	core := zapcore.NewCore(zapcore.NewJSONEncoder(encoding), zapcore.Lock(zapcore.AddSync(out)), level)
+	core := newRateLimitedCore(zapcore.NewJSONEncoder(encoding), zapcore.Lock(zapcore.AddSync(out)), level)
 	return zap.New(core, zap.AddCaller(), zap.AddStacktrace(zap.NewAtomicLevelAt(zapcore.DPanicLevel)))
+}
+
+// NewProcessLogger returns a logger for standard error, and redirects the global loggers of gRPC and of package log to it.
+// Call it before any use of gRPC, which reads its logger without a lock.
+func NewProcessLogger(level zap.AtomicLevel) *zap.Logger {
+	base := NewLogger(os.Stderr, level)
+	zap.RedirectStdLog(base)
+	grpcErrors := base.Named("grpc").WithOptions(zap.IncreaseLevel(zapcore.ErrorLevel), zap.AddCallerSkip(2)) // skips the adapter and grpclog
+	grpclog.SetLoggerV2(grpcLogger{zapgrpc.NewLogger(grpcErrors), grpcErrors})
+	return base
+}
+
+// grpcLogger logs only errors, as gRPC does by default. It adds the methods with a depth to zap's adapter. Without them, all of
+// gRPC's own errors would have one call site, and so one rate limit.
+type grpcLogger struct {
+	*zapgrpc.Logger
+	base *zap.Logger
+}
+
+var _ grpclog.DepthLoggerV2 = grpcLogger{}
+
+func (grpcLogger) V(int) bool               { return false }
+func (grpcLogger) InfoDepth(int, ...any)    {}
+func (grpcLogger) WarningDepth(int, ...any) {}
+
+func (l grpcLogger) ErrorDepth(depth int, args ...any) {
+	l.base.WithOptions(zap.AddCallerSkip(depth)).Sugar().Errorln(args...)
+}
+
+func (l grpcLogger) FatalDepth(depth int, args ...any) {
+	l.base.WithOptions(zap.AddCallerSkip(depth)).Sugar().Fatalln(args...)
 }
 
 // withTap returns a logger that also passes each entry of level warn or higher to tap, before zap exits on a fatal
 // entry. etcd reports the cause of a crash and its own removal only in its log.
 func withTap(base *zap.Logger, tap func(zapcore.Entry, []zapcore.Field)) *zap.Logger {
-	limits := newLogLimits()
-	return base.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core { return tapCore{core, tap, limits} }))
+	delays := newRetryDelays()
+	return base.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core { return tapCore{core, tap, delays} }))
 }
 
-// newHTTPErrorLog returns a rate-limited logger for client errors. Any client can connect, and must not be able to
-// push etcd's entries out of the log.
+// newHTTPErrorLog returns the ErrorLog of an http.Server. It skips the server's logf, so that failed handshakes and the panics of
+// handlers have separate rate limits.
 func newHTTPErrorLog(base *zap.Logger) *log.Logger {
-	return log.New(rateLimitedWriter{base, rate.NewLimiter(rate.Every(10*time.Second), 10)}, "", 0)
-}
-
-type rateLimitedWriter struct {
-	log     *zap.Logger
-	limiter *rate.Limiter
-}
-
-func (r rateLimitedWriter) Write(line []byte) (int, error) {
-	if r.limiter.Allow() {
-		r.log.Info(strings.TrimSpace(string(line)))
-	}
-	return len(line), nil
+	return zap.NewStdLog(base.WithOptions(zap.AddCallerSkip(1)))
 }
 
 // singlePortWarning is logged by an etcd that has no client port. It does not apply, because the agent owns that port
 // and runs a server for each protocol.
 const singlePortWarning = "Running http and grpc server on single port. This is not recommended for production."
-
-// slowRequestWarning is logged for each request above 300 ms, and so for most requests of a user that waits for its rate limit.
-const slowRequestWarning = "request stats"
 
 // unknownPeerWarning is logged for each stream that a learner refuses until it has the leader's database.
 const unknownPeerWarning = "failed to find remote peer in cluster"
@@ -60,42 +78,26 @@ const unknownPeerWarning = "failed to find remote peer in cluster"
 // when it loads the leader's database, each attempt fails at once, and etcd repeats it without a pause.
 const publishWarning = "failed to publish local member to cluster through raft"
 
-// logLimits bounds the entries that etcd repeats, by their message.
-type logLimits map[string]logLimit
-
-// logLimit bounds one message. An entry that exceeds attempts blocks its goroutine for delay, because etcd has no other hook to
-// slow down its retries. Those took a fifth of the CPU while a learner received a large database, and a core while it loaded it.
-type logLimit struct {
-	entries, attempts *rate.Limiter
-	delay             time.Duration
+// retryDelay blocks the goroutine that logs a warning more often than attempts allows, because etcd has no other hook to slow down
+// its retries. Those took a fifth of the CPU while a learner received a large database, and a core while it loaded it.
+type retryDelay struct {
+	attempts *rate.Limiter
+	delay    time.Duration
 }
 
-func newLogLimits() logLimits {
-	return logLimits{
-		singlePortWarning:  {entries: rate.NewLimiter(0, 0)},
-		slowRequestWarning: {entries: rate.NewLimiter(1, 20)},
-		unknownPeerWarning: {entries: rate.NewLimiter(rate.Every(time.Minute), 3), attempts: rate.NewLimiter(1, 100), delay: time.Second},
-		publishWarning:     {entries: rate.NewLimiter(rate.Every(5*time.Second), 3), attempts: rate.NewLimiter(1, 3), delay: 100 * time.Millisecond},
+// newRetryDelays returns the delays by message.
+func newRetryDelays() map[string]retryDelay {
+	return map[string]retryDelay{
+		unknownPeerWarning: {rate.NewLimiter(1, 100), time.Second},
+		publishWarning:     {rate.NewLimiter(1, 3), 100 * time.Millisecond},
 	}
 }
 
-// admit reports whether an entry is written, after its delay if it has one.
-func (l logLimits) admit(e zapcore.Entry) bool {
-	limit, isLimited := l[e.Message]
-	if !isLimited || e.Level == zapcore.DebugLevel {
-		return true
-	}
-	if limit.attempts != nil && !limit.attempts.Allow() {
-		time.Sleep(limit.delay)
-	}
-	return limit.entries.Allow()
-}
-
-// tapCore passes entries to tap regardless of the configured log level, and applies limits to the log.
+// tapCore passes entries to tap regardless of the configured log level and of the rate limit, and delays etcd's retries.
 type tapCore struct {
 	zapcore.Core
 	tap    func(zapcore.Entry, []zapcore.Field)
-	limits logLimits
+	delays map[string]retryDelay
 }
 
 func (c tapCore) Enabled(level zapcore.Level) bool {
@@ -103,14 +105,17 @@ func (c tapCore) Enabled(level zapcore.Level) bool {
 }
 
 func (c tapCore) With(fields []zapcore.Field) zapcore.Core {
-	return tapCore{c.Core.With(fields), c.tap, c.limits}
+	return tapCore{c.Core.With(fields), c.tap, c.delays}
 }
 
 func (c tapCore) Check(e zapcore.Entry, ce *zapcore.CheckedEntry) *zapcore.CheckedEntry {
 	if e.Level >= zapcore.WarnLevel {
 		ce = ce.AddCore(e, c)
 	}
-	if !c.limits.admit(e) {
+	if retry, isRetry := c.delays[e.Message]; isRetry && e.Level > zapcore.DebugLevel && !retry.attempts.Allow() {
+		time.Sleep(retry.delay)
+	}
+	if e.Message == singlePortWarning {
 		return ce
 	}
 	return c.Core.Check(e, ce)

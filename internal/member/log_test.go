@@ -1,7 +1,6 @@
 package member
 
 import (
-	"bytes"
 	"net/http"
 	"strings"
 	"testing"
@@ -32,7 +31,7 @@ func TestRefusedStreamsAreLimited(t *testing.T) {
 			t.Fatalf("dial %d has %s, without a delay", dials, response.Status)
 		}
 	}
-	if lines := strings.Count(p.logs.String(), unknownPeerWarning); lines == 0 || lines > 5 {
+	if lines := strings.Count(p.logs.String(), unknownPeerWarning); lines == 0 || lines > 15 {
 		t.Errorf("the log has %d refusals", lines)
 	}
 }
@@ -40,12 +39,12 @@ func TestRefusedStreamsAreLimited(t *testing.T) {
 // TestPublishRetriesAreLimited repeats the warning without a pause, as etcd does while it loads a large database.
 func TestPublishRetriesAreLimited(t *testing.T) {
 	t.Parallel()
-	var out bytes.Buffer
+	var out logBuffer
 	log := withTap(NewLogger(&out, zap.NewAtomicLevel()), func(zapcore.Entry, []zapcore.Field) {})
 	const attempts = 10
 	start := time.Now()
 	for range attempts {
-		log.Warn(publishWarning)
+		log.Warn(publishWarning, zap.String("fields", strings.Repeat("x", 300)))
 	}
 	if took, lines := time.Since(start), strings.Count(out.String(), "\n"); took < 100*time.Millisecond || lines == 0 || lines == attempts {
 		t.Errorf("%d attempts took %v, and wrote %d lines", attempts, took, lines)

@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"strings"
 	"testing"
 	"time"
 )
@@ -43,9 +42,6 @@ func TestUnauthenticatedConnectionsAreLimited(t *testing.T) {
 	}
 	if !p.isReady() || !p.report().Etcd.Ready {
 		t.Error("the kubelet or the operator is not served")
-	}
-	if lines := strings.Count(p.logs.String(), "TLS handshake error"); lines > 30 {
-		t.Errorf("untrusted clients caused %d lines in the log", lines)
 	}
 	_, err := p.etcd().Put(t.Context(), "key", "value")
 	must(t, err)

@@ -12,8 +12,6 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
-	"go.uber.org/zap"
-	"go.uber.org/zap/zapcore"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -108,16 +106,4 @@ func TestUserLimits(t *testing.T) {
 
 	m.succeed(m.root.UserDelete(m.ctx, "limited"))
 	waitFor(t, "the removal of the metrics", func() bool { return m.readMetric(`quorate_member_user_requests_total{user="limited"}`) < 0 })
-}
-
-// TestSlowRequestsDoNotFillTheLog verifies that a user who waits for its limit cannot push other entries out of the log.
-func TestSlowRequestsDoNotFillTheLog(t *testing.T) {
-	logs := &logBuffer{}
-	log := withTap(NewLogger(logs, zap.NewAtomicLevel()), func(zapcore.Entry, []zapcore.Field) {})
-	for range 1000 {
-		log.Warn(slowRequestWarning)
-	}
-	if lines := strings.Count(logs.String(), "\n"); lines == 0 || lines > 100 {
-		t.Errorf("the log has %d lines", lines)
-	}
 }

@@ -18,13 +18,12 @@ import (
 // TLSConfig returns the configuration of the control port, which accepts only known clients. It reloads the
 // certificate and the CA at each handshake, so that renewing them needs no restart.
 func (h *Handler) TLSConfig() *tls.Config {
-	log := server.HandshakeLog(h.Log)
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13,
 		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
 			config, err := loadTLSConfig(h.Config)
 			if err != nil {
-				log.Error("the control port cannot be served", zap.Error(err))
+				h.Log.Error("the control port cannot be served", zap.Error(err))
 			}
 			return config, err
 		},

@@ -3,13 +3,11 @@ package server
 import (
 	"crypto/tls"
 	"os"
-	"time"
 
 	"go.etcd.io/etcd/client/pkg/v3/tlsutil"
 	"go.etcd.io/etcd/client/pkg/v3/transport"
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
-	"go.uber.org/zap/zapcore"
 
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -19,15 +17,9 @@ import (
 // Secret at each handshake. But etcd reads the CA bundles only at startup. The operator therefore compares the mounted
 // bundles with the loaded ones, and restarts a member if they differ.
 
-// HandshakeLog returns a logger for failures to read a port's certificates, which the client sees only as "internal
-// error". Any client can trigger them, so each message is logged at most once a minute.
-func HandshakeLog(log *zap.Logger) *zap.Logger {
-	return log.WithOptions(zap.WrapCore(func(c zapcore.Core) zapcore.Core { return zapcore.NewSamplerWithOptions(c, time.Minute, 1, 0) }))
-}
-
-// certificateForClients reads the client port's certificate at each handshake.
+// certificateForClients reads the client port's certificate at each handshake. It logs a failure, which the client sees only as
+// "internal error".
 func certificateForClients(info transport.TLSInfo, log *zap.Logger) func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
-	log = HandshakeLog(log)
 	return func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 		pair, err := pki.ReadMounted(info.CertFile, info.KeyFile)
 		if err != nil {
