@@ -78,7 +78,7 @@ type EtcdClusterSpec struct {
 	// +optional
 	Replicas int32 `json:"replicas,omitempty"`
 
-	// Version of etcd to run: a line such as "3.7", in quotes, or a patch such as "3.7.2". No default.
+	// Version of etcd to run: a line such as "3.7", in quotes, or a patch such as "3.7.4". No default.
 	// With a line, a new cluster gets the newest patch that Quorate publishes, and a running one takes
 	// it with its next requested restart. If etcd cannot change to the version directly, the members
 	// go through those in status.versionPath.

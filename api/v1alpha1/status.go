@@ -27,7 +27,7 @@ type EtcdClusterStatus struct {
 	Version string `json:"version,omitempty"`
 
 	// The etcd versions that the members have yet to reach, in order, such as
-	// ["3.6.16", "3.7.3"]. The last is for spec.version. Empty unless the version is
+	// ["3.6.18", "3.7.5"]. The last is for spec.version. Empty unless the version is
 	// changing.
 	// +kubebuilder:validation:MaxItems=16
 	// +kubebuilder:validation:items:MaxLength=32

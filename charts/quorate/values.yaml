@@ -5,7 +5,7 @@ image:
   tag: ""
   pullPolicy: IfNotPresent
   # Pull by digest in place of tag, as sha256:...; member has one for each release of etcd that you use:
-  #   member: {"3.7.3": "sha256:..."}
+  #   member: {"3.7.5": "sha256:..."}
   digests:
     operator: ""
     backup: ""

@@ -59,7 +59,7 @@ func (o *options) bindFlags(f *pflag.FlagSet) {
 	f.StringSliceVar(&o.watchNamespaces, "watch-namespaces", nil, "Comma-separated namespaces to watch. If empty, all namespaces are watched.")
 	f.StringVar(&o.memberImage, "member-image", o.memberImage, "Container image for member pods. {version} is replaced by the etcd version.")
 	f.StringToStringVar(&o.memberDigests, "member-digest", nil,
-		"Member image digests by etcd version, such as 3.7.3=sha256:DIGEST. A digest replaces the tag of --member-image.")
+		"Member image digests by etcd version, such as 3.7.5=sha256:DIGEST. A digest replaces the tag of --member-image.")
 	f.StringVar(&o.backupImage, "backup-image", o.backupImage, "Container image for backup and restore Jobs.")
 	f.StringSliceVar(&o.clusterDomains, "cluster-domain", o.clusterDomains,
 		"Cluster domains to include in certificates, in addition to the short DNS names. Read from /etc/resolv.conf if unset.")

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds cmd/member with one etcd release.
 #
-#   build.sh VERSION OUTPUT [FLAG...]     e.g. build.sh 3.6.16 bin/member -trimpath
+#   build.sh VERSION OUTPUT [FLAG...]     e.g. build.sh 3.6.18 bin/member -trimpath
 #
 # Each etcd minor version has a go.mod, which is used unchanged if it requires VERSION. For another patch version, a go.mod is
 # derived below dist/. It requires VERSION of all etcd modules, and at least the versions of other modules that they need.

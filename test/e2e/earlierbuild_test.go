@@ -18,8 +18,8 @@ import (
 	"github.com/quorate/quorate/config/crd"
 )
 
-// pinnedEarlierCommit is the earlier build until there is a release.
-const pinnedEarlierCommit = "dd5347113d949a9ab5f640ca3dbbc9f9660cd03e"
+// pinnedEarlierCommit is the earlier build until there is a release. Its newest patch of etcd must still be published.
+const pinnedEarlierCommit = "55b81c269a4b932da46d0043ab5aeb7194656973"
 
 const (
 	// earlierVersion starts the version that `make e2e-earlier` gives the earlier build.

@@ -4579,7 +4579,7 @@ spec:
                 type: object
               version:
                 description: |-
-                  Version of etcd to run: a line such as "3.7", in quotes, or a patch such as "3.7.2". No default.
+                  Version of etcd to run: a line such as "3.7", in quotes, or a patch such as "3.7.4". No default.
                   With a line, a new cluster gets the newest patch that Quorate publishes, and a running one takes
                   it with its next requested restart. If etcd cannot change to the version directly, the members
                   go through those in status.versionPath.
@@ -5823,7 +5823,7 @@ spec:
               versionPath:
                 description: |-
                   The etcd versions that the members have yet to reach, in order, such as
-                  ["3.6.16", "3.7.3"]. The last is for spec.version. Empty unless the version is
+                  ["3.6.18", "3.7.5"]. The last is for spec.version. Empty unless the version is
                   changing.
                 items:
                   maxLength: 32

@@ -11,7 +11,7 @@ import (
 var elfMachines = map[string]elf.Machine{"amd64": elf.EM_X86_64, "arm64": elf.EM_AARCH64}
 
 // binary is one executable for one platform. Its file name is a component, such as operator, or includes the embedded
-// etcd version, as in member-3.7.3.
+// etcd version, as in member-3.7.5.
 type binary struct{ path, name, etcdVersion, architecture string }
 
 func newBinary(path string) binary {

@@ -20,7 +20,7 @@ sign() {
 
 while IFS=@ read -r name digest; do
   name=${name##*/}
-  # For example, member:v0.2.0-etcd3.7.3 is stored in image-member-3.7.3.tar.
+  # For example, member:v0.2.0-etcd3.7.5 is stored in image-member-3.7.5.tar.
   file=${name%%:*}
   [[ $name != *-etcd* ]] || file+=-${name##*-etcd}
   mkdir "$work/$file"

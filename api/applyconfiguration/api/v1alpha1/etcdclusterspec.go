@@ -13,7 +13,7 @@ type EtcdClusterSpecApplyConfiguration struct {
 	// time, also with `kubectl scale`. Members join as learners and leave one at a time.
 	// To stop all members, set `hibernated`.
 	Replicas *int32 `json:"replicas,omitempty"`
-	// Version of etcd to run: a line such as "3.7", in quotes, or a patch such as "3.7.2". No default.
+	// Version of etcd to run: a line such as "3.7", in quotes, or a patch such as "3.7.4". No default.
 	// With a line, a new cluster gets the newest patch that Quorate publishes, and a running one takes
 	// it with its next requested restart. If etcd cannot change to the version directly, the members
 	// go through those in status.versionPath.

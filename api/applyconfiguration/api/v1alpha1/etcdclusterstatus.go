@@ -23,7 +23,7 @@ type EtcdClusterStatusApplyConfiguration struct {
 	// The etcd version that every member has reached.
 	Version *string `json:"version,omitempty"`
 	// The etcd versions that the members have yet to reach, in order, such as
-	// ["3.6.16", "3.7.3"]. The last is for spec.version. Empty unless the version is
+	// ["3.6.18", "3.7.5"]. The last is for spec.version. Empty unless the version is
 	// changing.
 	VersionPath []string `json:"versionPath,omitempty"`
 	// A newer patch of etcd that this release of Quorate publishes. If spec.version
