@@ -26,7 +26,6 @@ var checks = []check{
 	{"watch-filters", (*Filter).deduplicateWatchFilters},
 
 	// What etcd accepts but mishandles.
-	{"empty-range-end", (*Filter).clearEmptyRangeEnds},
 	{"unknown-enum", (*Filter).checkEnums},
 	{"put-and-delete", (*Filter).checkPutsAgainstDeletes},
 	{"past-read-with-write", (*Filter).checkPastReads},

@@ -16,22 +16,6 @@ import (
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
-// clearEmptyRangeEnds makes an empty range end the same as an absent one, as protobuf defines it. etcd's permission check
-// and its storage interpret the former differently.
-//
-// Affects: 3.5 and 3.6.
-func (f *Filter) clearEmptyRangeEnds(r *request) error {
-	walk(r.message, func(part any) {
-		if read, ok := part.(*pb.RangeRequest); ok && len(read.RangeEnd) == 0 {
-			read.RangeEnd = nil
-		}
-		if comparison, ok := part.(*pb.Compare); ok && len(comparison.RangeEnd) == 0 {
-			comparison.RangeEnd = nil
-		}
-	})
-	return nil
-}
-
 // deduplicateWatchFilters keeps one filter of each kind. etcd runs the whole list for each event, while all writes wait.
 //
 // Affects: 3.5, 3.6 and 3.7.
