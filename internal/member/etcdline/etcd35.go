@@ -73,8 +73,6 @@ var (
 	KeyBucket = buckets.Key
 	// MetaBucket holds the metadata of the key space.
 	MetaBucket = buckets.Meta
-	// AlarmBucket holds the active alarms, as its keys.
-	AlarmBucket = buckets.Alarm
 	// AuthBucket holds the auth revision.
 	AuthBucket = buckets.Auth
 	// UsersBucket holds the users, by name.

@@ -64,8 +64,6 @@ var (
 	KeyBucket = schema.Key
 	// MetaBucket holds the metadata of the key space.
 	MetaBucket = schema.Meta
-	// AlarmBucket holds the active alarms, as its keys.
-	AlarmBucket = schema.Alarm
 	// AuthBucket holds the auth revision.
 	AuthBucket = schema.Auth
 	// UsersBucket holds the users, by name.

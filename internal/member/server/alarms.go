@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"slices"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -8,35 +9,31 @@ import (
 	"google.golang.org/protobuf/protoadapt"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
-// readAlarms reads the active alarms from the database, and separates the fences from them. EtcdServer.Alarms is not safe to
-// call, because etcd replaces its alarm store without a lock while it applies a snapshot.
+// readAlarms returns the active alarms, and separates the fences from them. Both are sorted, because etcd keeps them in a map.
 func (s *Server) readAlarms() (alarms []*etcdserverpb.AlarmMember, fences []etcd.Fence) {
-	tx := s.Server.Backend().ReadTx()
-	tx.RLock()
-	defer tx.RUnlock()
-	_ = tx.UnsafeForEach(etcdline.AlarmBucket, func(key, _ []byte) error { // fails only if this function fails
-		if fence := DecodeFence(key); fence != 0 {
+	for _, alarm := range s.Server.Alarms() {
+		if fence := fenceOf(alarm); fence != 0 {
 			fences = append(fences, fence)
 		} else {
-			alarms = append(alarms, decodeAlarm(key))
+			alarms = append(alarms, alarm)
 		}
-		return nil
-	})
+	}
+	slices.SortFunc(alarms, func(a, b *etcdserverpb.AlarmMember) int { return cmp.Compare(a.GetAlarm(), b.GetAlarm()) })
+	slices.Sort(fences)
 	return alarms, fences
-}
-
-func decodeAlarm(key []byte) *etcdserverpb.AlarmMember {
-	alarm := &etcdserverpb.AlarmMember{}
-	_ = proto.Unmarshal(key, protoadapt.MessageV2Of(alarm)) // etcd does not start with an invalid alarm
-	return alarm
 }
 
 // DecodeFence returns the fence that a key in etcd's bucket of alarms stands for, or zero for another alarm.
 func DecodeFence(key []byte) etcd.Fence {
-	if alarm := decodeAlarm(key); alarm.GetAlarm() == etcdserverpb.AlarmType_CORRUPT {
+	alarm := &etcdserverpb.AlarmMember{}
+	_ = proto.Unmarshal(key, protoadapt.MessageV2Of(alarm)) // etcd does not start with an invalid alarm
+	return fenceOf(alarm)
+}
+
+func fenceOf(alarm *etcdserverpb.AlarmMember) etcd.Fence {
+	if alarm.GetAlarm() == etcdserverpb.AlarmType_CORRUPT {
 		return etcd.MemberID(alarm.GetMemberID()).Fence()
 	}
 	return 0
