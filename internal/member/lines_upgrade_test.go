@@ -123,8 +123,8 @@ func (c *processCluster) downgrade(target string) {
 }
 
 // TestLines verifies that a cluster can be upgraded from its initial release line to 3.7, including a member that
-// joins in between. Each upgrade needs a preparation, because 3.7 cannot read the WAL entries of 3.5. Without it, the
-// agent must refuse to start etcd.
+// joins in between. On 3.7, members replay the v2 API entries that 3.5 has written. The agent must refuse to start etcd
+// if a line is skipped.
 func TestLines(t *testing.T) {
 	for name, c := range map[string]struct {
 		lines  []string // release lines, starting with that of the bootstrap
@@ -132,6 +132,7 @@ func TestLines(t *testing.T) {
 	}{
 		"bootstrapped on 3.5, grown on 3.5": {[]string{"3.5", "3.6", "3.7"}, "3.5"},
 		"bootstrapped on 3.5, grown on 3.6": {[]string{"3.5", "3.6", "3.7"}, "3.6"},
+		"bootstrapped on 3.5, grown on 3.7": {[]string{"3.5", "3.6", "3.7"}, "3.7"},
 		"bootstrapped on 3.6":               {[]string{"3.6", "3.7"}, "3.6"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -148,10 +149,6 @@ func TestLines(t *testing.T) {
 				}
 				if i == 0 && line == "3.5" {
 					cluster.requireOlderDataRefusal("3.7", "Set spec.version to a release of 3.6 first")
-					cluster.restart(cluster.pods[0], line)
-				}
-				if i == 1 && line == "3.6" {
-					cluster.requireOlderDataRefusal("3.7", "entries of etcd's v2 API")
 					cluster.restart(cluster.pods[0], line)
 				}
 			}

@@ -19,8 +19,6 @@ func TestRefusalAdvice(t *testing.T) {
 			func(d *disk) { d.Binary.Minor = 6 }, func(d *disk) { d.Binary.Minor = 7 }},
 		{advice.Follow(t, "member/OlderData", "Set spec.version to a release of 3.6"),
 			func(d *disk) { d.Database.Storage, d.Database.Cluster.Minor = nil, 5 }, func(d *disk) { d.Binary.Minor = 6 }},
-		{advice.Follow(t, "member/OlderData", "Set spec.version back"),
-			func(d *disk) { d.Database.Storage.Minor, d.Database.Cluster.Minor, d.WAL.LastV2 = 6, 6, 9 }, func(d *disk) { d.Binary.Minor = 6 }},
 		{advice.Follow(t, "member/ForeignData", "Give the pod its own volume back"),
 			func(d *disk) { d.WAL.MemberID = 0xff }, func(d *disk) { d.WAL.MemberID = ourMember }},
 		{advice.Follow(t, "member/VolumeUnusable", "Raise spec.storage.size"),

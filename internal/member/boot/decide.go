@@ -192,7 +192,7 @@ func decideOnIntactData(d volume.Disk) Decision {
 
 // checkDataVersion returns a refusal if the embedded etcd cannot read the data's version, and nil otherwise.
 func checkDataVersion(d volume.Disk) *Decision {
-	wal, db := d.WAL, d.Database
+	db := d.Database
 	var refusal Decision
 	switch {
 	case db.IsTooNew(d.Binary):
@@ -203,18 +203,11 @@ func checkDataVersion(d volume.Disk) *Decision {
 		refusal = Refusal(memberapi.ReasonOlderData,
 			"The data was written by etcd %s, which etcd %s does not read. Set spec.version to a release of %s first, and continue when every member runs it.",
 			db.Cluster.Line(), d.Binary, etcd.Version{Major: db.Cluster.Major, Minor: db.Cluster.Minor + 1}.Line())
-	case d.Binary.Compare(firstReleaseWithoutV2) >= 0 && wal.LastV2 > wal.Snapshot:
-		refusal = Refusal(memberapi.ReasonOlderData,
-			"The log holds entries of etcd's v2 API, up to index %d, that are in no snapshot on the disk (the last is of index %d); etcd %s cannot read them. "+
-				"Set spec.version back to the release before; Quorate prepares the upgrade itself.", wal.LastV2, wal.Snapshot, d.Binary)
 	default:
 		return nil
 	}
 	return &refusal
 }
-
-// firstReleaseWithoutV2 is the first etcd release that cannot read entries of the v2 API.
-var firstReleaseWithoutV2 = etcd.Version{Major: 3, Minor: 7}
 
 // RefuseUnknownFormat returns the refusal for a volume in a format that this build does not know.
 func RefuseUnknownFormat(cause string) Decision {

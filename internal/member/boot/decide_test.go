@@ -99,16 +99,6 @@ func TestDecide(t *testing.T) {
 			want: Refuse, reason: memberapi.ReasonOlderData, wantMessage: "Set spec.version to a release of 3.6 first"},
 		"written one release line ago": {
 			disk: healthyDisk(func(d *volume.Disk) { d.Database.Cluster = &etcd.Version{Major: 3, Minor: 6} }), want: StartExisting},
-		"entries of the v2 API after the snapshot": {
-			disk: healthyDisk(func(d *volume.Disk) { d.WAL.Snapshot, d.WAL.LastV2 = 5, 6 }),
-			want: Refuse, reason: memberapi.ReasonOlderData, wantMessage: "Set spec.version back"},
-		"entries of the v2 API up to the snapshot": {
-			disk: healthyDisk(func(d *volume.Disk) { d.WAL.Snapshot, d.WAL.LastV2 = 5, 5 }), want: StartExisting},
-		"entries of the v2 API, and a release that reads them": {
-			disk: healthyDisk(func(d *volume.Disk) {
-				d.Binary, d.Database = etcd.Version{Major: 3, Minor: 6, Patch: 16}, volume.Database{Condition: volume.Readable, Applied: 20}
-				d.WAL.Snapshot, d.WAL.LastV2 = 5, 6
-			}), want: StartExisting},
 
 		"learner, killed before anything was written": {
 			disk: emptyDisk(func(d *volume.Disk) { d.Authorization = learnerAuthorization() }), want: Wait, wantMessage: "learner a1 of cluster c1 and not started yet"},

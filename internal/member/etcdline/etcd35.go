@@ -118,8 +118,8 @@ func MemberID(s *etcdserver.EtcdServer) types.ID { return s.ID() }
 // TransferLeadership leaves the choice of the successor to etcd.
 func TransferLeadership(s *etcdserver.EtcdServer) error { return s.TransferLeadership() }
 
-// PrepareUpgrade returns a message about data that the target release line cannot read, or "" if there is none.
-func PrepareUpgrade(ctx context.Context, s *etcdserver.EtcdServer, _ func() V2Entries, target string) string {
+// CheckUpgrade returns a message about data that the target release line cannot read, or "" if there is none.
+func CheckUpgrade(ctx context.Context, s *etcdserver.EtcdServer, target string) string {
 	if target != "3.6" {
 		return ""
 	}

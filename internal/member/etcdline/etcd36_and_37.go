@@ -3,6 +3,7 @@
 package etcdline
 
 import (
+	"context"
 	"flag"
 	"os"
 	"time"
@@ -147,3 +148,6 @@ func FinishFlags(*embed.Config, *flag.FlagSet) error { return nil }
 func SetCompactionPace(c *embed.Config, batchLimit int, sleepInterval time.Duration) {
 	c.CompactionBatchLimit, c.CompactionSleepInterval = batchLimit, sleepInterval
 }
+
+// CheckUpgrade returns "", because no data of etcd 3.6 or 3.7 is known to block a change of the release line.
+func CheckUpgrade(context.Context, *etcdserver.EtcdServer, string) string { return "" }

@@ -3,10 +3,7 @@
 package etcdline
 
 import (
-	"context"
-
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
-	"go.etcd.io/etcd/server/v3/etcdserver"
 	"go.etcd.io/etcd/server/v3/storage/mvcc"
 	"go.etcd.io/etcd/server/v3/storage/wal/walpb"
 	"go.etcd.io/raft/v3/raftpb"
@@ -68,9 +65,4 @@ func EmptyProposal(self uint64) *raftpb.Message {
 // TimeoutNow returns the raft message that makes a member start an election.
 func TimeoutNow(self uint64) *raftpb.Message {
 	return &raftpb.Message{Type: raftpb.MsgTimeoutNow.Enum(), From: proto.Uint64(self), To: proto.Uint64(self)}
-}
-
-// PrepareUpgrade returns "", because no data of etcd 3.7 is known to block a change of the release line.
-func PrepareUpgrade(context.Context, *etcdserver.EtcdServer, func() V2Entries, string) string {
-	return ""
 }

@@ -116,9 +116,3 @@ func FindLease(ctx context.Context, s *etcdserver.EtcdServer, key []byte, revisi
 	}
 	return r.KVs[0].Lease
 }
-
-// V2Entries holds the index of the last v2 API entry in a WAL, and the snapshot index from which etcd replays the WAL.
-type V2Entries struct {
-	Last, Snapshot uint64
-	Problem        string // why the log cannot be read
-}

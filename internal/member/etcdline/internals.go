@@ -24,8 +24,7 @@ func ReadRaftStatus(id etcd.MemberID) (status RaftStatus, known bool) {
 // SetLogLimits changes snapshot-count and snapshot-catchup-entries of a running etcd, which reads them each time that
 // it has applied entries.
 //
-// etcd has no lock for them, as it has none for ForceSnapshot. The race is harmless: each field is one machine word, so
-// a read returns a value that was written.
+// etcd has no lock for them. The race is harmless: each field is one machine word, so a read returns a value that was written.
 //
 //go:norace
 func SetLogLimits(s *etcdserver.EtcdServer, snapshotEntries, catchUpEntries uint64) {

@@ -6,8 +6,8 @@ import "github.com/quorate/quorate/internal/lib/etcd"
 const PathPrepare = "/v1/prepare"
 
 // PrepareRequest asks a member to prepare for a change to another etcd release line. The member checks that the target
-// can read its data, fixes incompatible data, and saves a snapshot of the database on the volume. The agent rejects
-// the request if the IDs name another member or if etcd is not running.
+// can read its data, and saves a snapshot of the database on the volume. The agent rejects the request
+// if the IDs name another member or if etcd is not running.
 type PrepareRequest struct {
 	ClusterID etcd.ClusterID `json:"clusterID"`
 	MemberID  etcd.MemberID  `json:"memberID"`

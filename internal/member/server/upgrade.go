@@ -99,7 +99,7 @@ func (p *Preparation) runUntilReady(ctx context.Context, s *Server, target strin
 
 // prepareOnce makes one attempt. It returns a message about the problem that blocks the upgrade, or "" on success.
 func (s *Server) prepareOnce(ctx context.Context, l volume.Layout, target string) string {
-	if problem := etcdline.PrepareUpgrade(ctx, s.Server, l.V2Entries, target); problem != "" {
+	if problem := etcdline.CheckUpgrade(ctx, s.Server, target); problem != "" {
 		return problem
 	}
 	if err := s.saveBeforeUpgrade(ctx, l, target); err != nil {

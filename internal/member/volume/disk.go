@@ -1,10 +1,7 @@
 package volume
 
 import (
-	"cmp"
-
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -79,7 +76,6 @@ type WAL struct {
 	Last      uint64 // the last index in the log
 	LastTerm  uint64 // the term of the last index
 	Snapshot  uint64 // the index from which etcd will replay
-	LastV2    uint64 // the last index with a request of etcd's v2 API; zero if there is none
 }
 
 // LastPosition returns the last entry of the WAL, or nil if the WAL is unreadable or has no hard state.
@@ -88,16 +84,6 @@ func (w WAL) LastPosition() *memberapi.LogPosition {
 		return nil
 	}
 	return &memberapi.LogPosition{Term: w.LastTerm, Index: w.Last}
-}
-
-// V2Entries scans the WAL for entries that block an upgrade to a release without the v2 API.
-func (l Layout) V2Entries() etcdline.V2Entries {
-	w := ScanWAL(l.WALDir())
-	entries := etcdline.V2Entries{Last: w.LastV2, Snapshot: w.Snapshot}
-	if w.Condition != Readable {
-		entries.Problem = cmp.Or(w.Problem, "it is gone")
-	}
-	return entries
 }
 
 // Database summarizes etcd's bbolt file.

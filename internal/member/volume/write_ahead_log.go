@@ -154,21 +154,7 @@ func (s *walScan) scanEntry(raw []byte) error {
 		return fmt.Errorf("entries %d to %d are missing", s.wal.Last+1, index-1)
 	}
 	s.sawEntry, s.wal.Last, s.wal.LastTerm = true, index, entry[termField].number
-	if isV2Request(entry) {
-		s.wal.LastV2 = index
-	}
 	return nil
-}
-
-// isV2Request reports whether an entry is a request of etcd's v2 API, either bare or wrapped in a v3 request. Both
-// forms use field 2 (for the method and the wrapped request), which v3 requests do not use.
-func isV2Request(entry protoFields) bool {
-	const kindField, dataField, requestField = 1, 4, 2
-	if entry[kindField].number != 0 {
-		return false // a membership change
-	}
-	request, _ := parseFields(entry[dataField].bytes) // etcd decides how to handle a malformed request
-	return request[requestField].bytes != nil
 }
 
 // finish selects the last committed snapshot record, as etcd will.

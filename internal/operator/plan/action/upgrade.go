@@ -2,7 +2,7 @@ package action
 
 import "github.com/quorate/quorate/internal/lib/etcd"
 
-// PrepareMember asks a member to make its data readable by another minor version of etcd, and to save a snapshot of its
+// PrepareMember asks a member to check that its data is readable by another minor version of etcd, and to save a snapshot of its
 // database on its volume.
 type PrepareMember struct {
 	Name etcd.MemberName
