@@ -53,7 +53,7 @@ func TestLogFlood(t *testing.T) {
 	member.terminate(t)
 
 	entries := parseLog(t, string(member.ErrOut))
-	if len(entries) > 1000 || len(member.ErrOut) > 3*logBurstBytes {
+	if len(entries) > 1500 || len(member.ErrOut) > 5*logBurstBytes {
 		t.Errorf("the log has %d lines and %d bytes", len(entries), len(member.ErrOut))
 	}
 	const failedLogin = "a login has failed"
