@@ -70,6 +70,9 @@ func FinishFlags(c *embed.Config, _ *flag.FlagSet) error {
 	return nil
 }
 
+// NewConfig returns the defaults of etcd.
+func NewConfig() *embed.Config { return embed.NewConfig() }
+
 // SetCompactionPace sets the revisions in one batch of a compaction, and the pause after it.
 func SetCompactionPace(c *embed.Config, batchLimit int, sleepInterval time.Duration) {
 	c.ExperimentalCompactionBatchLimit, c.ExperimentalCompactionSleepInterval = batchLimit, sleepInterval

@@ -144,6 +144,13 @@ func AddFlags(c *embed.Config, set *flag.FlagSet) { c.AddFlags(set) }
 // FinishFlags does nothing, because the allowed flags need no step between parsing and validation.
 func FinishFlags(*embed.Config, *flag.FlagSet) error { return nil }
 
+// NewConfig returns the defaults of etcd. In 3.6, only etcd's main sets the duration above which a request is logged as slow.
+func NewConfig() *embed.Config {
+	c := embed.NewConfig()
+	c.WarningUnaryRequestDuration = embed.DefaultWarningUnaryRequestDuration
+	return c
+}
+
 // SetCompactionPace sets the revisions in one batch of a compaction, and the pause after it.
 func SetCompactionPace(c *embed.Config, batchLimit int, sleepInterval time.Duration) {
 	c.CompactionBatchLimit, c.CompactionSleepInterval = batchLimit, sleepInterval

@@ -20,7 +20,7 @@ const compactionBatchLimit, compactionSleepInterval = 100, 2 * time.Millisecond
 // EmbedConfig returns etcd's validated configuration for this member, which always starts on existing data. Settings
 // that it does not set keep etcd's defaults.
 func EmbedConfig(c Config) (*embed.Config, error) {
-	e := embed.NewConfig()
+	e := etcdline.NewConfig()
 	e.MaxWalFiles = minSegments
 	etcdline.SetCompactionPace(e, compactionBatchLimit, compactionSleepInterval)
 	if err := applySettings(e, c.Options); err != nil {

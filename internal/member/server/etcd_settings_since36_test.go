@@ -19,6 +19,16 @@ func TestCompactionPace(t *testing.T) {
 	}
 }
 
+// TestOnlySlowRequestsAreLogged verifies a default without which etcd 3.6 logs a warning for every request.
+func TestOnlySlowRequestsAreLogged(t *testing.T) {
+	t.Parallel()
+	c, err := EmbedConfig(Config{Options: []string{"corrupt-check-time=4h"}}.withDefaults())
+	must(t, err)
+	if c.WarningUnaryRequestDuration != embed.DefaultWarningUnaryRequestDuration {
+		t.Errorf("requests are logged above %s", c.WarningUnaryRequestDuration)
+	}
+}
+
 func TestSettingsSince36(t *testing.T) {
 	t.Parallel()
 	c := embed.NewConfig()
