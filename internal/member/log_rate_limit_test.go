@@ -25,7 +25,7 @@ import (
 // because gRPC's logger is global.
 func TestLogFlood(t *testing.T) {
 	t.Parallel()
-	const rounds, loginsPerRound, requestsPerRound, headers = 20, 100, 2, 200
+	const rounds, loginsPerRound, headers = 400, 5, 20 // The large deletions alone exceed the budget of a call site.
 	p := newSingleMember(t, withPlaintext(memberapi.PlaintextWithPassword), withCheapPasswords)
 	p.enablePasswords()
 	must(t, p.stop())
@@ -44,22 +44,20 @@ func TestLogFlood(t *testing.T) {
 				t.Fatalf("a login of an unknown user: %v", err)
 			}
 		}
-		for range requestsPerRound {
-			sendInvalidMetadata(t, web, headers)
-		}
+		sendInvalidMetadata(t, web, headers)
 		p.succeed(root.Do(t.Context(), txnOf(puts...)))
 		p.succeed(root.Delete(t.Context(), "/many/", clientv3.WithPrefix()))
 	}
 	member.terminate(t)
 
 	entries := parseLog(t, string(member.ErrOut))
-	if len(entries) > 1500 || len(member.ErrOut) > 5*logBurstBytes {
+	if len(entries) > 2000 || len(member.ErrOut) > 6*logBurstBytes {
 		t.Errorf("the log has %d lines and %d bytes", len(entries), len(member.ErrOut))
 	}
 	const failedLogin = "a login has failed"
 	entries.requireDropsCounted(t, failedLogin, rounds*loginsPerRound)
 	if etcdline.BinaryVersion().Minor > 5 { // The gateway of 3.5 logs no error.
-		entries.requireDropsCounted(t, "HTTP header name", rounds*requestsPerRound*headers)
+		entries.requireDropsCounted(t, "HTTP header name", rounds*headers)
 	}
 	if written, _ := entries.count(filter.LargeDeletionMessage); written != rounds {
 		t.Errorf("the log has %d of %d large deletions", written, rounds)
