@@ -3,6 +3,7 @@
 package etcdline
 
 import (
+	"context"
 	"flag"
 	"os"
 	"time"
@@ -64,8 +65,6 @@ var (
 	KeyBucket = schema.Key
 	// MetaBucket holds the metadata of the key space.
 	MetaBucket = schema.Meta
-	// AlarmBucket holds the active alarms, as its keys.
-	AlarmBucket = schema.Alarm
 	// AuthBucket holds the auth revision.
 	AuthBucket = schema.Auth
 	// UsersBucket holds the users, by name.
@@ -145,7 +144,17 @@ func AddFlags(c *embed.Config, set *flag.FlagSet) { c.AddFlags(set) }
 // FinishFlags does nothing, because the allowed flags need no step between parsing and validation.
 func FinishFlags(*embed.Config, *flag.FlagSet) error { return nil }
 
+// NewConfig returns the defaults of etcd. In 3.6, only etcd's main sets the duration above which a request is logged as slow.
+func NewConfig() *embed.Config {
+	c := embed.NewConfig()
+	c.WarningUnaryRequestDuration = embed.DefaultWarningUnaryRequestDuration
+	return c
+}
+
 // SetCompactionPace sets the revisions in one batch of a compaction, and the pause after it.
 func SetCompactionPace(c *embed.Config, batchLimit int, sleepInterval time.Duration) {
 	c.CompactionBatchLimit, c.CompactionSleepInterval = batchLimit, sleepInterval
 }
+
+// CheckUpgrade returns "", because no data of etcd 3.6 or 3.7 is known to block a change of the release line.
+func CheckUpgrade(context.Context, *etcdserver.EtcdServer, string) string { return "" }
