@@ -399,7 +399,7 @@ func (m *sharedMember) testConnections() {
 	for _, name := range []string{"blue", "deleted"} {
 		var conns []net.Conn
 		for conn := m.dialIdle(name); conn != nil; conn = m.dialIdle(name) {
-			if conns = append(conns, conn); len(conns) > testShare/(64<<10) {
+			if conns = append(conns, conn); len(conns) > (testShare+1<<20)/(64<<10) { // A stranger also has 1 MiB of its own.
 				m.t.Fatalf("%s has %d connections", name, len(conns))
 			}
 		}

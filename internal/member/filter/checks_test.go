@@ -103,7 +103,7 @@ func TestLimitedJSON(t *testing.T) {
 		"values":                     {"[" + strings.Repeat("0,", 70), true, rpctypes.ErrGRPCTooManyOps},
 	} {
 		body := io.NopCloser(iotest.HalfReader(strings.NewReader(c.body)))
-		_, err := io.ReadAll(&limitedJSON{ReadCloser: body, refuse: func(error) {}, maxBytes: 200, maxValues: 60, isStream: c.isStream})
+		_, err := io.ReadAll(&limitedJSON{ReadCloser: body, call: &call{}, refuse: func(error) {}, maxBytes: 200, maxValues: 60, isStream: c.isStream})
 		if !errors.Is(err, c.want) {
 			t.Errorf("%s: got %v, want %v", name, err, c.want)
 		}

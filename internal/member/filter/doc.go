@@ -1,14 +1,14 @@
 // Package filter decides which requests of clients reach the embedded etcd. gRPC, JSON, WebSocket, Lock and Election all
 // pass the ordered list in checks.go. A refused request is never proposed, and etcd applies the others as it always does.
 //
-// Two kinds of protection cannot be entries of that list:
+// Three steps cannot be entries of that list:
 //
-//   - grpc.go and http.go bound a message before it is decoded, and admission.go what a client can send before it logs in.
+//   - screen (admission.go) finds the caller from the headers, and charges it before the body is read.
+//   - forward (filter.go) checks the caller again after all waits, and repeats what etcd refuses because another user has changed.
 //   - stream.go ends an open stream once its user has lost access.
 //
-// The filter also answers logins, with tokens of its own (login.go). etcd sees only the name of a verified user.
-// And it remembers who has written which revision (writers.go).
+// The filter also answers logins, with tokens of its own (login.go), and remembers who has written which revision (writers.go).
 //
-// "Root" is a user with etcd's role root, and every admitted caller while authentication is off.
-// See docs/decisions/0076-request-filter.md.
+// "Root" is a user with etcd's role root, and every admitted caller while authentication is off. A "stranger" is a caller that the
+// member does not admit. See docs/security.md and docs/decisions/0076-request-filter.md.
 package filter

@@ -28,14 +28,6 @@ func IsJSONStream(r *http.Request) bool {
 	return r.URL.Path == "/v3/watch" || r.URL.Path == "/v3/lease/keepalive"
 }
 
-// WrapGRPC is for a gRPC server behind an HTTP server, which ignores the ServerOptions for headers and flow control.
-func (f *Filter) WrapGRPC(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		cleanMetadata(&callOf(r.Context()).caller, r.Header.Values, r.Header.Del)
-		next.ServeHTTP(w, paceBody(r, f.maxMessageBytes()))
-	})
-}
-
 // WrapEndpoints runs the checks for the HTTP endpoints outside the JSON API, such as /metrics.
 func (f *Filter) WrapEndpoints(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -37,7 +37,11 @@ func (f *Filter) WrapScreen(next http.Handler) http.Handler {
 			WriteRefusal(w, r, err)
 			return
 		}
-		if r = r.WithContext(c); !c.isLimited() {
+		if r = r.WithContext(c); isGRPC { // Behind an HTTP server, gRPC ignores the ServerOptions for headers and flow control.
+			cleanMetadata(&c.caller, r.Header.Values, r.Header.Del)
+			r = paceBody(r, f.maxMessageBytes())
+		}
+		if !c.isLimited() {
 			next.ServeHTTP(w, r)
 			return
 		}

@@ -114,7 +114,7 @@ func (f *Filter) recordEffect(c *caller, e effect) {
 	w := newWrite(e.revision, c.writerName(), c.conn.IP())
 	w.revokedLease = e.revokedLease
 	if f.writers.add(w, e.deleted, e.scope); e.deleted >= minLoggedDeletion {
-		f.etcd.Logger().Warn(LargeDeletionMessage, append(w.logFields(), zap.Int64("revision", e.revision), zap.Int64("count", e.deleted))...)
+		f.etcd.Logger().Warn(LargeDeletionMessage, w.logFields(zap.Int64("revision", e.revision), zap.Int64("count", e.deleted))...)
 	}
 }
 
@@ -135,10 +135,9 @@ func (c *caller) writerName() string {
 }
 
 // logFields names a writer. A log entry never has keys, because more people can read a log.
-func (w *write) logFields() []zap.Field {
+func (w *write) logFields(fields ...zap.Field) []zap.Field {
 	writer := w.toWriter()
-	fields := []zap.Field{zap.String("user", history.FormatUser(writer.User))}
-	if writer.Address.IsValid() {
+	if fields = append(fields, zap.String("user", history.FormatUser(writer.User))); writer.Address.IsValid() {
 		fields = append(fields, zap.Stringer("address", writer.Address))
 	}
 	return fields

@@ -40,7 +40,7 @@ func (s *Server) newHTTPHandler(streamCtx context.Context, grpcServer *grpc.Serv
 			endpoints.Handle(path, handler)
 		}
 	}
-	grpcHandler := s.filter.WrapScreen(s.filter.WrapGRPC(grpcServer))
+	grpcHandler := s.filter.WrapScreen(grpcServer)
 	httpHandler := s.filter.WrapScreen(s.enforceHostWhitelist(embed.WrapCORS(config.CORS, mux)))
 	webSocketHandler := s.enforceHostWhitelist(serveWebSockets(s.filter.WrapScreen(api))) // A browser can read a refusal only as a message.
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
