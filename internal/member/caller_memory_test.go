@@ -399,7 +399,7 @@ func (m *sharedMember) testConnections() {
 	for _, name := range []string{"blue", "deleted"} {
 		var conns []net.Conn
 		for conn := m.dialIdle(name); conn != nil; conn = m.dialIdle(name) {
-			if conns = append(conns, conn); len(conns) > (testShare+1<<20)/(64<<10) { // A stranger also has 1 MiB of its own.
+			if conns = append(conns, conn); len(conns) > (testShare+1<<20)/(64<<10) { // A stranger also has a few of its own.
 				m.t.Fatalf("%s has %d connections", name, len(conns))
 			}
 		}
@@ -416,7 +416,7 @@ func (m *sharedMember) testStreamsWithoutUser() {
 	const streams = 2 * testShare / (32 << 10)
 	c, ended := m.connect(clientPaths["gRPC"], "deleted", ""), make(chan error, streams)
 	for range streams {
-		stream, err := pb.NewWatchClient(c.grpc).Watch(m.ctx)
+		stream, err := pb.NewWatchClient(c.grpc).Watch(m.t.Context()) // With a deadline, the member would close the connection.
 		must(m.t, err)
 		go func() { ended <- stream.RecvMsg(&pb.WatchResponse{}) }()
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"net/http"
 	"reflect"
 	"strings"
 	"sync/atomic"
@@ -140,14 +139,11 @@ func (c *pathClient) callRaw(method string, message []byte) string {
 
 func (m *sharedMember) testLargeCalls(stranger, user *pathClient, method string) {
 	stranger.header, user.header = gzipHeader, gzipHeader
-	switch {
-	case isPublicMethod(method):
-		m.requireText(method, stranger.callRaw(method, compressedMessage(5<<10)), "request is too large")
-	case strings.HasSuffix(method, "/Watch"):
-		m.requireText(method, stranger.callRaw(method, compressedMessage(5<<10)), "permission denied")
-	default: // The refusal needs no message.
-		m.requireText(method, <-stranger.startUnfinished(method, http.NoBody), "permission denied")
+	want := "permission denied"
+	if isPublicMethod(method) {
+		want = "request is too large"
 	}
+	m.requireText(method, stranger.callRaw(method, compressedMessage(5<<10)), want)
 	switch got := user.callRaw(method, compressedMessage(600<<10)); {
 	case strings.HasSuffix(method, "/Authenticate"):
 		m.requireText(method, got, "request is too large")
@@ -176,13 +172,15 @@ func (m *sharedMember) testLargeJSON(stranger, user *pathClient, method string) 
 
 // testUnfinishedCalls sends unary calls whose messages would take 200 MiB if they were decoded. A stream does not wait for its end.
 func (m *sharedMember) testUnfinishedCalls(path clientPath, methods map[string]grpc.MethodInfo) {
-	user, message := m.connectAs(path, "blue"), compressedMessage(500<<10)
-	user.header = gzipHeader
+	user, stranger, message := m.connectAs(path, "blue"), m.connect(path, "deleted", ""), compressedMessage(500<<10)
+	user.header, stranger.header = gzipHeader, gzipHeader
+	stranger.callRaw("/etcdserverpb.Maintenance/Status", message)
 	user.callRaw("/etcdserverpb.Maintenance/Status", message)
 	m.requireHeapBound(64, func() {
 		for method, info := range methods {
-			for i := 0; i < 8 && !info.IsClientStream; i++ {
+			for i := 0; i < 4 && !info.IsClientStream; i++ {
 				user.startUnfinished(method, bytes.NewReader(message))
+				stranger.startUnfinished(method, bytes.NewReader(message))
 			}
 		}
 		m.requireText("a compressed call", user.callRaw("/etcdserverpb.Maintenance/Status", message), "Grpc-Status:[0]")
@@ -207,7 +205,7 @@ func (m *sharedMember) testUnreadStreams(path clientPath, methods map[string]grp
 		if path.protocol == "grpc" {
 			target, message = method, "\x00\x00\x00\x00"+string(rune(len(request.encoded)))+request.encoded
 		}
-		m.requireHeapBound(24, func() { user.sendWithoutReading(target, []byte(strings.Repeat(message, 500))) })
+		m.requireHeapBound(40, func() { user.sendWithoutReading(target, []byte(strings.Repeat(message, 500))) })
 	}
 }
 

@@ -20,12 +20,10 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3rpc"
 	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/health/grpc_health_v1"
 	"google.golang.org/grpc/metadata"
-	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
@@ -125,6 +123,7 @@ func (p *pod) requireAllRefused(token, text string) {
 	for _, method := range methods {
 		stream, err := conn.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, method)
 		must(p.t, err)
+		_, _ = stream.SendMsg(&pb.StatusRequest{}), stream.CloseSend()
 		if err := stream.RecvMsg(&pb.StatusResponse{}); err == nil || !strings.Contains(err.Error(), text) {
 			p.t.Fatalf("%s: got %v, want %s", method, err, text)
 		}
@@ -253,38 +252,18 @@ func TestPasswordAloneEndsWithAuth(t *testing.T) {
 	})
 }
 
-// TestAnonymousClientsAreLimited verifies the limits on connections, requests and bytes before a login, which spare other clients.
-func TestAnonymousClientsAreLimited(t *testing.T) {
+// TestBusyClientLogsInAgain ends the token of a client with many requests in flight. etcd's client then logs in for each of them.
+func TestBusyClientLogsInAgain(t *testing.T) {
 	t.Parallel()
 	runWithoutCertificate(t, func(t *testing.T, p *pod, _ func(*server.Config)) {
 		p.enablePasswords()
-		c := p.httpClientsWithoutCert()["HTTP/1.1"]
-		c.logIn("root")
-		lines := c.watch(t.Context())
-
-		flooded := make(chan error, 1)
-		go func() {
-			_, err := pb.NewAuthClient(p.dialWithoutCert()).Authenticate(t.Context(), &pb.AuthenticateRequest{Name: strings.Repeat("n", 1<<20)})
-			flooded <- err
-		}()
-		if err := <-flooded; status.Code(err) != codes.Unavailable {
-			t.Errorf("the member has read a login of 1 MiB: %v", err)
+		c := newEtcdClient(t, clientv3.Config{Username: "root", Password: "secret", TLS: p.tlsWithoutCert()}, p)
+		p.succeed(p.etcd().UserChangePassword(t.Context(), "root", "secret"))
+		var puts errgroup.Group
+		for range 100 {
+			puts.Go(func() error { _, err := c.Put(t.Context(), "k", strings.Repeat("v", 100<<10)); return err })
 		}
-
-		ended, conn := make(chan error, 200), p.dialWithoutCert()
-		for range 17 {
-			stream, err := conn.NewStream(t.Context(), &grpc.StreamDesc{ClientStreams: true}, "/etcdserverpb.Auth/Authenticate")
-			must(t, err)
-			go func() { ended <- stream.RecvMsg(&pb.AuthenticateResponse{}) }()
-		}
-		waitFor(t, "the end of one unfinished login", func() bool { return len(ended) == 1 })
-		for range 140 {
-			conn := p.openUnfinishedRequest()
-			go func() { _, err := io.ReadAll(conn); ended <- err }()
-		}
-		waitFor(t, "the end of the oldest connections", func() bool { return len(ended) >= 17+140-128 })
-		putKey(t, p.etcd(), "k", "v1")
-		requireLine(t, lines, `"value":"djE="`)
+		must(t, puts.Wait())
 	})
 }
 

@@ -11,7 +11,6 @@ import (
 	"net/http"
 	"reflect"
 	"runtime"
-	"strings"
 	"testing"
 	"time"
 
@@ -32,6 +31,7 @@ func TestStrangerIsBounded(t *testing.T) {
 	for name, test := range map[string]func(*sharedMember){
 		"unfinished logins": (*sharedMember).testUnfinishedLogins, "many certificates": (*sharedMember).testManyStrangers,
 		"health": (*sharedMember).testHealthLeavesNothing, "unread refusals": (*sharedMember).testUnreadRefusals, "rate": (*sharedMember).testStrangerRate,
+		"long deadlines": (*sharedMember).testLongDeadlines, "tiny frames": (*sharedMember).testTinyFrames,
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := m.viewFor(t)
@@ -80,24 +80,12 @@ func compressedMessage(size int) []byte {
 	return append(binary.BigEndian.AppendUint32([]byte{1}, uint32(compressed.Len())), compressed.Bytes()...)
 }
 
-// startUnfinished sends the start of a body that never ends. The channel receives the response, with its headers.
-func (c *pathClient) startUnfinished(path string, start io.Reader) <-chan string {
+// startUnfinished sends the start of a body that never ends.
+func (c *pathClient) startUnfinished(path string, start io.Reader) {
 	body, w := io.Pipe()
 	context.AfterFunc(c.m.ctx, func() { _ = body.Close() })
-	ended := make(chan string, 1)
-	go func() {
-		defer func() { _ = body.Close() }()
-		r, err := c.post(c.m.ctx, path, body)
-		if err != nil {
-			ended <- err.Error()
-			return
-		}
-		text, _ := io.ReadAll(r.Body)
-		_ = body.Close() // Closing the response waits for it.
-		ended <- fmt.Sprint(string(text), r.Header, r.Trailer, r.Body.Close())
-	}()
+	go func() { _, _ = c.post(c.m.ctx, path, body) }() //nolint:bodyclose // The end of the context closes it.
 	_, _ = io.Copy(w, start)
-	return ended
 }
 
 var gzipHeader = http.Header{"Grpc-Encoding": {"gzip"}}
@@ -113,27 +101,36 @@ func (m *sharedMember) testUnfinishedLogins() {
 				for range 12 {
 					c.startUnfinished("/etcdserverpb.Auth/Authenticate", bytes.NewReader(login))
 				}
-				<-c.startUnfinished("/etcdserverpb.KV/Put", http.NoBody) // The member has read the logins before it.
+				c.callRaw("/etcdserverpb.KV/Put", login) // The member has read the logins before it.
 			}
 		}
 	})
 }
 
+// fillStrangerMemory opens streams with a certificate until one is refused, and returns their number.
+func (m *sharedMember) fillStrangerMemory(name string) (opened int) {
+	health := grpc_health_v1.NewHealthClient(m.connect(clientPaths["gRPC"], name, "").grpc)
+	for ; opened < testShare/(16<<10); opened++ {
+		stream, err := health.Watch(m.t.Context(), &grpc_health_v1.HealthCheckRequest{})
+		if err == nil {
+			_, err = stream.Recv()
+		}
+		if err != nil {
+			m.requireText("a stream", err.Error(), shareIsFull)
+			break
+		}
+	}
+	return opened
+}
+
 // testManyStrangers verifies that certificates do not each get a share.
 func (m *sharedMember) testManyStrangers() {
-	const names = 8
 	opened := 0
-	for i := range names {
-		health := grpc_health_v1.NewHealthClient(m.connect(clientPaths["gRPC"], fmt.Sprint("deleted-", i), "").grpc)
-		for err := error(nil); !strings.Contains(fmt.Sprint(err), shareIsFull); opened++ {
-			var stream grpc_health_v1.Health_WatchClient
-			if stream, err = health.Watch(m.ctx, &grpc_health_v1.HealthCheckRequest{}); err == nil {
-				_, err = stream.Recv()
-			}
-			if opened > (testShare+names<<20)/(32<<10) {
-				m.t.Fatalf("%d strangers hold %d streams: %v", i+1, opened, err)
-			}
-		}
+	for i := range 8 {
+		opened += m.fillStrangerMemory(fmt.Sprint("deleted-", i))
+	}
+	if opened > testShare/(32<<10) {
+		m.t.Errorf("eight strangers hold %d streams", opened)
 	}
 }
 
@@ -158,28 +155,43 @@ func (m *sharedMember) testHealthLeavesNothing() {
 	})
 }
 
-// floodHeaders sends requests without a body on one connection, whose window for responses is zero. It returns the number of the
-// responses that have begun, once that is all of them or the connection is closed.
-func (m *sharedMember) floodHeaders(path clientPath, contentType string, count int) (responses int) {
+// rawConn is an HTTP/2 connection of a stranger, whose window for responses is zero.
+type rawConn struct {
+	*http2.Framer
+	block   bytes.Buffer
+	encoder *hpack.Encoder
+}
+
+func (m *sharedMember) dialRaw(path clientPath) *rawConn {
 	config := m.tlsOf("deleted")
 	config.NextProtos = path.alpn
 	conn, err := tls.Dial("tcp", m.host+":2379", config)
 	must(m.t, err)
 	context.AfterFunc(m.ctx, func() { _ = conn.Close() })
 	m.succeed(io.WriteString(conn, http2.ClientPreface))
-	framer := http2.NewFramer(conn, conn)
-	must(m.t, framer.WriteSettings(http2.Setting{ID: http2.SettingInitialWindowSize}))
+	c := &rawConn{Framer: http2.NewFramer(conn, conn)}
+	c.encoder = hpack.NewEncoder(&c.block)
+	must(m.t, c.WriteSettings(http2.Setting{ID: http2.SettingInitialWindowSize}))
+	return c
+}
+
+func (c *rawConn) writeRequest(stream uint32, path string, hasBody bool, headers ...[2]string) error {
+	c.block.Reset()
+	for _, field := range append([][2]string{{":method", "POST"}, {":scheme", "https"}, {":authority", "etcd"}, {":path", path}}, headers...) {
+		_ = c.encoder.WriteField(hpack.HeaderField{Name: field[0], Value: field[1]})
+	}
+	return c.WriteHeaders(http2.HeadersFrameParam{StreamID: stream, BlockFragment: c.block.Bytes(), EndHeaders: true, EndStream: !hasBody})
+}
+
+var grpcContent = [2]string{"content-type", "application/grpc"}
+
+// floodHeaders sends requests without a body. It returns the number of the responses that have begun, once that is all of them or
+// the connection is closed.
+func (m *sharedMember) floodHeaders(path clientPath, count int, headers ...[2]string) (responses int) {
+	framer := m.dialRaw(path)
 	go func() {
-		var block bytes.Buffer
-		encoder := hpack.NewEncoder(&block)
 		for i := range count {
-			block.Reset()
-			for _, field := range [][2]string{
-				{":method", "POST"}, {":scheme", "https"}, {":authority", "etcd"}, {":path", "/etcdserverpb.KV/Put"}, {"content-type", contentType},
-			} {
-				_ = encoder.WriteField(hpack.HeaderField{Name: field[0], Value: field[1]})
-			}
-			if framer.WriteHeaders(http2.HeadersFrameParam{StreamID: uint32(2*i + 1), BlockFragment: block.Bytes(), EndHeaders: true, EndStream: true}) != nil {
+			if framer.writeRequest(uint32(2*i+1), "/etcdserverpb.KV/Put", false, headers...) != nil {
 				return
 			}
 		}
@@ -197,15 +209,50 @@ func (m *sharedMember) floodHeaders(path clientPath, contentType string, count i
 }
 
 func (m *sharedMember) testUnreadRefusals() {
-	if held := m.floodHeaders(clientPaths["JSON over HTTP2"], "application/json", 5000); held > 2*testShare/(64<<10) || m.ctx.Err() != nil {
+	if held := m.floodHeaders(clientPaths["JSON over HTTP2"], 5000); held > 2*testShare/(64<<10) || m.ctx.Err() != nil {
 		m.t.Errorf("the member holds %d responses that are never read", held)
 	}
 }
 
+// testStrangerRate repeats a flood, because the member may close its connection.
 func (m *sharedMember) testStrangerRate() {
 	const count = 5500 // A second's worth of requests may come at once.
 	start := time.Now()
-	if refused := m.floodHeaders(clientPaths["gRPC"], "application/grpc", count); refused < count || time.Since(start) < time.Second {
-		m.t.Errorf("%d of %d requests were answered, in %s", refused, count, time.Since(start))
+	for refused := 0; refused < count && m.ctx.Err() == nil; {
+		refused += m.floodHeaders(clientPaths["gRPC"], count-refused, grpcContent)
+	}
+	if time.Since(start) < time.Second || m.ctx.Err() != nil {
+		m.t.Errorf("%d requests were answered in %s", count, time.Since(start))
+	}
+}
+
+// testLongDeadlines has calls refused while the strangers' memory is full.
+func (m *sharedMember) testLongDeadlines() {
+	m.fillStrangerMemory("deleted")
+	headers := append(repeated(500, [2]string{"a", "b"}), grpcContent, [2]string{"grpc-timeout", "99999H"})
+	m.requireHeapBound(4, func() {
+		for range 10 {
+			m.floodHeaders(clientPaths["gRPC"], 100, headers...)
+		}
+	})
+}
+
+// testTinyFrames sends an incomplete login, one byte in each frame.
+func (m *sharedMember) testTinyFrames() {
+	conn, refused := m.dialRaw(clientPaths["gRPC"]), make(chan struct{})
+	go func() {
+		defer close(refused)
+		for frame, err := conn.ReadFrame(); err == nil && frame.Header().Type != http2.FrameHeaders; {
+			frame, err = conn.ReadFrame()
+		}
+	}()
+	must(m.t, conn.writeRequest(1, "/etcdserverpb.Auth/Authenticate", true, grpcContent))
+	must(m.t, conn.WriteData(1, false, binary.BigEndian.AppendUint32([]byte{0}, 1<<20)))
+	for i := 0; i < 400_000 && conn.WriteData(1, false, []byte{0}) == nil; i++ {
+	}
+	select {
+	case <-refused:
+	case <-m.ctx.Done():
+		m.t.Error("the member holds 400,000 frames")
 	}
 }

@@ -19,8 +19,6 @@ const defaultMaxConns = 64
 type ConnLimiter struct {
 	// Max is the maximum number of open connections.
 	Max int
-	// MaxPerAddress is the maximum for one IP address. Zero means Max.
-	MaxPerAddress int
 
 	mu             sync.Mutex
 	conns          []trackedConn // oldest first
@@ -44,7 +42,7 @@ func (l *ConnLimiter) Track(ctx context.Context, conn net.Conn) context.Context 
 	}
 	l.conns = append(l.conns, trackedConn{conn, address, cancel})
 	l.countByAddress[address]++
-	if len(l.conns) > l.Max || l.MaxPerAddress > 0 && l.countByAddress[address] > l.MaxPerAddress {
+	if len(l.conns) > l.Max {
 		oldest := slices.MaxFunc(l.conns, func(a, b trackedConn) int { return l.countByAddress[a.address] - l.countByAddress[b.address] }).conn
 		l.remove(oldest)
 		if tlsConn, ok := oldest.(*tls.Conn); ok {

@@ -26,20 +26,14 @@ const (
 
 // The limits for clients that have shown neither a certificate nor a valid token.
 const (
-	// maxAnonymousConns applies to each address, and to all connections that are sending more than a login.
-	maxAnonymousConns = 128
-	// The connections of all addresses may be many more. After a restart, gRPC clients reconnect without a request, and one that is
-	// closed reconnects at once. memoryPerAnonymousConn is twice the estimated buffers and goroutines of one with 16 logins.
-	maxTotalAnonymousConns = 4096
-	memoryPerAnonymousConn = 1 << 20
+	// There may be many such connections. After a restart, gRPC clients reconnect without a request, and one that is closed reconnects
+	// at once. memoryPerAnonymousConn is twice the buffers of one, with the calls that the request filter grants to its address.
+	minAnonymousConns, maxAnonymousConns = 128, 4096
+	memoryPerAnonymousConn               = 1 << 20
 
-	maxAnonymousRequests = 16
-	// maxAnonymousBytes is how much a connection may send while such requests are running. gRPC reads a whole message before
-	// any interceptor can refuse it.
-	maxAnonymousBytes = 64 << 10
 	// maxAnonymousRead limits the requests that can be refused before their client has to read the responses. It fits a login.
 	maxAnonymousRead = 4 << 10
-	// maxStall is how long a connection may be over a limit before it is closed.
+	// maxStall is how long a connection may leave its responses unread before it is closed.
 	maxStall          = 5 * time.Second
 	stallPollInterval = 10 * time.Millisecond
 )
@@ -59,15 +53,12 @@ type Conn struct {
 	user    atomic.Pointer[string] // nil until a request was served
 	drained atomic.Bool
 
-	mu                sync.Mutex // orders the changes of admission, limited, sending, counter and closed
-	counter           atomic.Pointer[atomic.Int64]
-	admission         atomic.Int32
-	limited           atomic.Bool
-	sending           bool // counted in Table.sending
-	closed            bool
-	anonymousRequests atomic.Int32
-	anonymousBytes    atomic.Int64
-	anonymousWrites   atomic.Int32
+	mu              sync.Mutex // orders the changes of admission, limited, counter and closed
+	counter         atomic.Pointer[atomic.Int64]
+	admission       atomic.Int32
+	limited         atomic.Bool
+	closed          bool
+	anonymousWrites atomic.Int32
 }
 
 // remoteAddr lets a request find its connection, because gRPC and TLS pass on nothing else of it.
@@ -193,48 +184,13 @@ func (c *Conn) setLimitedLocked(limited bool) {
 	default:
 		c.table.anonymous.Untrack(c.Conn)
 	}
-	c.updateSendingLocked()
 }
 
-func (c *Conn) updateSending() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.updateSendingLocked()
-}
-
-// updateSendingLocked counts the connection among the expensive ones while it holds more than a login.
-func (c *Conn) updateSendingLocked() {
-	switch sending := !c.closed && c.limited.Load() && c.anonymousBytes.Load() > maxAnonymousRead; {
-	case sending == c.sending:
-	case sending:
-		c.sending = true
-		c.table.sending.Track(context.Background(), c.Conn)
-	default:
-		c.sending = false
-		c.table.sending.Untrack(c.Conn)
-	}
-}
-
-// BeginAnonymousRequest counts a request without a valid token until end is called. It returns nil if there are too many.
-func (c *Conn) BeginAnonymousRequest() (end func()) {
-	end = func() {
-		if c.anonymousRequests.Add(-1) == 0 {
-			c.anonymousBytes.Store(0)
-			c.updateSending()
-		}
-	}
-	if c.anonymousRequests.Add(1) > maxAnonymousRequests {
-		end()
-		return nil
-	}
-	return end
-}
-
-// Read waits while the connection is over a limit.
+// Read waits while a limited connection is written to: gRPC queues any number of responses for a client that does not read them.
 func (c *Conn) Read(b []byte) (int, error) {
 	if c.limited.Load() {
 		b = b[:min(len(b), maxAnonymousRead)]
-		for start := time.Now(); c.isOverLimit(); time.Sleep(stallPollInterval) {
+		for start := time.Now(); c.limited.Load() && c.anonymousWrites.Load() > 0; time.Sleep(stallPollInterval) {
 			if time.Since(start) > maxStall {
 				_ = c.Close()
 				return 0, net.ErrClosed
@@ -242,19 +198,10 @@ func (c *Conn) Read(b []byte) (int, error) {
 		}
 	}
 	n, err := c.Conn.Read(b)
-	if c.anonymousRequests.Load() > 0 {
-		c.anonymousBytes.Add(int64(n))
-		c.updateSending()
-	}
 	if !c.updateAdmission() {
 		return 0, net.ErrClosed
 	}
 	return n, err
-}
-
-// isOverLimit is also true during a write: gRPC queues any number of responses for a client that does not read them.
-func (c *Conn) isOverLimit() bool {
-	return c.limited.Load() && (c.anonymousWrites.Load() > 0 || c.anonymousRequests.Load() > 0 && c.anonymousBytes.Load() > maxAnonymousBytes)
 }
 
 func (c *Conn) Write(b []byte) (int, error) {
@@ -295,7 +242,6 @@ func (c *Conn) Close() error {
 	if counter := c.counter.Swap(nil); counter != nil {
 		counter.Add(-1)
 	}
-	c.updateSendingLocked()
 	c.mu.Unlock()
 	if !wasClosed {
 		c.table.remove(c)

@@ -18,7 +18,6 @@ import (
 type Table struct {
 	admit     func(plaintext bool) Admission
 	anonymous bounds.ConnLimiter // connections that have not logged in
-	sending   bounds.ConnLimiter // those of them that hold more than a login
 
 	mu   sync.RWMutex
 	open map[*Conn]bool
@@ -30,10 +29,10 @@ type Table struct {
 // NewTable returns an empty table. admit returns the current Admission of clients without a certificate. It is called for each
 // of their reads and writes, so it must not block. memoryLimit is that of the process, in bytes.
 func NewTable(admit func(plaintext bool) Admission, memoryLimit int64) *Table {
-	total := int(max(maxAnonymousConns, min(maxTotalAnonymousConns, memoryLimit/memoryPerAnonymousConn)))
+	total := int(max(minAnonymousConns, min(maxAnonymousConns, memoryLimit/memoryPerAnonymousConn)))
 	return &Table{
 		admit: admit, open: map[*Conn]bool{}, recent: map[client]time.Time{},
-		anonymous: bounds.ConnLimiter{Max: total, MaxPerAddress: maxAnonymousConns}, sending: bounds.ConnLimiter{Max: maxAnonymousConns},
+		anonymous: bounds.ConnLimiter{Max: total},
 	}
 }
 

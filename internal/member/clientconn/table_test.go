@@ -99,28 +99,17 @@ func TestClientThatDoesNotRead(t *testing.T) {
 	}
 }
 
-// TestAnonymousConnections verifies how many connections stay open before a login, if they come from 250 addresses.
+// TestAnonymousConnections verifies how many connections stay open before a login. Behind a proxy, they all have one address.
 func TestAnonymousConnections(t *testing.T) {
-	for name, c := range map[string]struct {
-		memoryLimit int64
-		sentBytes   int
-		wantOpen    int
-	}{
-		"logins":            {memoryLimit: 1 << 30, sentBytes: 200, wantOpen: 500},
-		"little memory":     {memoryLimit: 256 << 20, sentBytes: 200, wantOpen: 256},
-		"more than a login": {memoryLimit: 1 << 30, sentBytes: 2 * maxAnonymousRead, wantOpen: maxAnonymousConns},
-	} {
-		table := NewTable(admitUsers, c.memoryLimit)
+	for memoryLimit, want := range map[int64]int{1 << 30: 500, 256 << 20: 256} {
+		table := NewTable(admitUsers, memoryLimit)
 		var clients []net.Conn
-		for i := range 500 {
-			conn, client := connect(table, byte(i%250), nil)
-			conn.BeginAnonymousRequest()
-			go func() { _, _ = client.Write(make([]byte, c.sentBytes)) }()
-			_, _ = io.ReadFull(conn, make([]byte, c.sentBytes))
+		for range 500 {
+			_, client := connect(table, 1, nil)
 			clients = append(clients, client)
 		}
-		if open := len(slices.DeleteFunc(clients, func(client net.Conn) bool { return client.SetDeadline(time.Time{}) != nil })); open != c.wantOpen {
-			t.Errorf("%s: %d connections are open, want %d", name, open, c.wantOpen)
+		if open := len(slices.DeleteFunc(clients, func(client net.Conn) bool { return client.SetDeadline(time.Time{}) != nil })); open != want {
+			t.Errorf("with %d MiB, %d connections are open, want %d", memoryLimit>>20, open, want)
 		}
 	}
 }

@@ -1,8 +1,8 @@
 package filter
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"math"
 	"strings"
 	"time"
@@ -14,11 +14,8 @@ import (
 	"github.com/quorate/quorate/internal/member/clientconn"
 )
 
-var (
-	errAuthOff = status.Error(codes.FailedPrecondition,
-		"etcdserver: authentication is off, so clients need a certificate; present one, or set spec.auth.mode to Enabled")
-	errTooManyAnonymous = status.Error(codes.Unavailable, "etcdserver: too many requests before a login; retry later")
-)
+var errAuthOff = status.Error(codes.FailedPrecondition,
+	"etcdserver: authentication is off, so clients need a certificate; present one, or set spec.auth.mode to Enabled")
 
 // Admission returns how a member treats clients without a certificate now. anonymous is true if they may go without a login
 // while authentication is off.
@@ -39,47 +36,27 @@ func (f *Filter) Admission(anonymous bool) clientconn.Admission {
 const ownStrangerRate, commonStrangerRate = 100, 2000
 
 // screen finds the caller of a request and charges it, before the body is read. The caller must call End of the result, also after
-// an error. The message of a gRPC call may exceed what a stranger can send, so only a refusal from here reaches such a client.
-func (f *Filter) screen(ctx context.Context, id identity, method string, isGRPC bool, headers map[string][]string, cost int64) (*call, error) {
+// an error. The checks decide later what a stranger may call.
+func (f *Filter) screen(ctx context.Context, id identity, method string, headers map[string][]string, cost int64) (*call, error) {
 	c := &call{Context: ctx, caller: f.findCaller(id)}
 	if id.hasToken && c.caller.authenticated {
 		id.conn.SetUser(c.caller.name)
 	}
-	err, refusal := f.chargeCall(c, method, headers, cost), c.caller.refusal
-	if refusal != nil && !id.conn.IsClosed() {
+	err := f.chargeCall(c, method, headers, cost)
+	if c.caller.refusal != nil && !id.conn.IsClosed() {
 		if _, isWithinOwn := f.findStranger(id.conn).rate.reserve(ownStrangerRate, 1, 0); !isWithinOwn {
 			wait, _ := f.strangerRate.reserve(commonStrangerRate, 1, math.MaxInt64)
 			time.Sleep(wait) // A canceled request waits too, and stays charged. Otherwise the queue would have no bound.
 		}
 	}
-	// A watch is rejected by refuseStream, and identify decides about a token that is ahead.
-	isRefused := refusal != nil && isGRPC && audiences[method] != everybody && method != watchMethod && !errors.Is(refusal, errTokenAhead)
-	if err == nil && isGRPC && c.caller.hasUnknownName() && audiences[method] != everybody {
-		isRefused = f.catchUp(ctx, shortCatchUp) && isRefused
-		if f.refresh(c.caller).authenticated {
-			c.End()
-			return f.screen(ctx, id, method, isGRPC, headers, cost)
-		}
-	}
-	switch {
-	case id.conn.Admission() == clientconn.AdmitNone:
-		return c, errAuthOff
-	case id.conn.Admission() == clientconn.AdmitLater:
-		return c, errGated
-	case isRefused && !f.member.IsGated(id.commonName):
-		id.conn.RequireLogin()
-		c.share.load.requests.Inc()
-		c.share.load.countRefusal(credentialsCheck)
-		return c, refusal
-	case err != nil || refusal == nil || !id.conn.IsLimited():
+	switch id.conn.Admission() {
+	case clientconn.AdmitNone:
+		return c, cmp.Or(err, errAuthOff)
+	case clientconn.AdmitLater:
+		return c, cmp.Or(err, errGated)
+	default:
 		return c, err
 	}
-	end := id.conn.BeginAnonymousRequest()
-	if end == nil {
-		return c, errTooManyAnonymous
-	}
-	context.AfterFunc(ctx, end)
-	return c, nil
 }
 
 // matchScheme gives a plaintext caller the members' addresses with its own scheme. Members advertise https, so discovery never

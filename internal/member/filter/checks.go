@@ -14,7 +14,7 @@ var checks = []check{
 	// Who is served.
 	{"member-stopping", (*Filter).checkStopping},
 	{"users-not-reconciled", (*Filter).checkGate},
-	{credentialsCheck, (*Filter).checkCredentials},
+	{"credentials", (*Filter).checkCredentials},
 	{"request-rate", (*Filter).limitRequestRate},
 	{memoryCheck, (*Filter).checkMemory},
 
@@ -57,8 +57,6 @@ var checks = []check{
 }
 
 const (
-	// credentialsCheck also counts the refusals of screen.
-	credentialsCheck = "credentials"
 	// sizeCheck also counts the refusals of WrapJSON.
 	sizeCheck = "message-size"
 	// shareCheck also runs for the transactions of Lock and Election.

@@ -101,15 +101,11 @@ func (f *Filter) refresh(c caller) caller {
 	return f.findCaller(c.identity)
 }
 
-// hasUnknownName reports whether the certificate names a user that this member does not have, or not yet.
-func (c *caller) hasUnknownName() bool {
-	return c.name != "" && errors.Is(c.refusal, rpctypes.ErrGRPCPermissionDenied)
-}
-
 // identify returns the current caller of a screened request. Before it refuses one that another member may know, it catches up.
 func (f *Filter) identify(ctx context.Context, method string) caller {
 	c := f.refresh(callOf(ctx).caller)
-	if !c.hasUnknownName() && !errors.Is(c.refusal, errTokenAhead) || audiences[method] == everybody {
+	hasUnknownName := c.name != "" && errors.Is(c.refusal, rpctypes.ErrGRPCPermissionDenied)
+	if !hasUnknownName && !errors.Is(c.refusal, errTokenAhead) || audiences[method] == everybody {
 		return c
 	}
 	refusal := rpctypes.ErrGRPCTimeout

@@ -212,6 +212,9 @@ func (f *Filter) admit(r *request) error {
 }
 
 func (f *Filter) runChecks(r *request) error {
+	if err := callOf(r.ctx).refusal; err != nil {
+		return err
+	}
 	for _, c := range checks {
 		if err := c.run(f, r); err != nil {
 			r.load.countRefusal(c.name)

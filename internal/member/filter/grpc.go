@@ -2,6 +2,7 @@ package filter
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -36,16 +37,20 @@ func (f *Filter) screenCall(ctx context.Context, info *tap.Info) (context.Contex
 	if conn == nil { // The JSON gateway calls for a request that WrapScreen has charged.
 		c, isOpen := f.httpCalls.Load(strings.Join(info.Header[gatewayCallKey], ""))
 		if !isOpen {
-			return ctx, rpctypes.ErrGRPCCanceled
+			return &call{Context: ctx, refusal: rpctypes.ErrGRPCCanceled}, nil
 		}
 		cleanMetadata(&c.(*call).caller, info.Header.Get, info.Header.Delete)
 		return context.WithValue(ctx, callKey{}, c), nil
 	}
 	id := takeIdentity(conn, info.FullMethodName, grpcTokenHeaders, info.Header.Get, info.Header.Delete)
-	c, err := f.screen(ctx, id, info.FullMethodName, true, info.Header, grpcCallCost)
-	if err != nil {
+	c, err := f.screen(ctx, id, info.FullMethodName, info.Header, grpcCallCost)
+	// After an error from here, gRPC keeps the context until its deadline, which a stranger may set to years.
+	if _, hasDeadline := ctx.Deadline(); err != nil && (!hasDeadline || c.caller.authenticated) {
 		c.End()
 		return ctx, err
+	}
+	if c.refusal = err; errors.Is(err, errCallerMemory) {
+		_ = conn.Close()
 	}
 	if cleanMetadata(&c.caller, info.Header.Get, info.Header.Delete); c.isLimited() {
 		conn.TrackCall(c)

@@ -20,6 +20,7 @@ const (
 	httpCallCost = 96 << 10
 	watchCost    = 1 << 10
 	headerCost   = 64  // for each value, besides its length
+	minFrameCost = 64  // gRPC keeps a buffer for each frame of an incomplete message
 	elementCost  = 256 // for each comparison and operation of a transaction, besides its encoding
 	// freeRequestBytes are included in the cost of a call.
 	freeRequestBytes = 4 << 10
@@ -32,7 +33,7 @@ const (
 	// strangerMemory is the limit for the calls of all strangers together. It fits the logins of a large application.
 	strangerMemory = 64 << 20
 	// Each stranger first uses a small allowance of its own, so that one cannot block the logins of another.
-	ownStrangerMemory, ownStrangerConns = 1 << 20, 16
+	ownStrangerMemory, ownStrangerConns = 256 << 10, 16
 	// largeResponseBytes is the size from which a response needs room among the unread responses of its caller.
 	largeResponseBytes = 16 << 10
 	maxResponseWait    = 5 * time.Second
@@ -118,14 +119,15 @@ func (f *Filter) chargeCall(c *call, method string, headers map[string][]string,
 	c.Context, c.cancel = context.WithCancel(c.Context)
 	if c.caller.authenticated || errors.Is(c.caller.refusal, errTokenAhead) {
 		load := f.loads.find(&caller{name: c.caller.name, authenticated: true})
-		c.share = memoryShare{&load.memory, f.callerMemory, load}
+		c.messages = memoryShare{&load.memory, f.callerMemory, load}
 	} else {
 		load := f.loads.find(&c.caller)
+		c.messages = memoryShare{&load.memory, min(strangerMemory, f.callerMemory), load}
 		if c.share = (memoryShare{&f.findStranger(c.caller.conn).memory, ownStrangerMemory, load}); c.share.charge(cost, percent) {
 			return nil
 		}
-		c.share = memoryShare{&load.memory, min(strangerMemory, f.callerMemory), load}
 	}
+	c.share = c.messages
 	total := c.share.requests.Add(cost)
 	if total > c.share.limit*maxPercent/100 {
 		_ = c.caller.conn.Close()

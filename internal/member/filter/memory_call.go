@@ -10,15 +10,17 @@ import (
 // call is one gRPC call or HTTP request with the memory that it holds, from its headers until its response is sent. It is also its context.
 type call struct {
 	context.Context
-	caller  caller // as of the headers
-	cancel  context.CancelFunc
-	share   memoryShare
-	percent int64 // up to which its messages are received
-	refused atomic.Bool
+	caller caller // as of the headers
+	cancel context.CancelFunc
+	// messages pays for those beyond freeRequestBytes. It differs from share only if that is the small allowance of a stranger.
+	share, messages memoryShare
+	percent         int64       // up to which its messages are received
+	refusal         error       // of screen, if the checks must return it
+	refused         atomic.Bool // because its messages have exceeded the share
 
-	mu      sync.Mutex
-	ended   bool
-	charged int64 // in share.requests
+	mu             sync.Mutex
+	ended          bool
+	charged, grown int64 // in share and in messages
 	// unread are the received bytes that the handler has not taken. Their peak is charged, because buffers do not shrink.
 	unread, peakUnread int64
 	// unsent are the bytes of responses that are still to be sent. The last one stays in memory as a whole until then.
@@ -53,25 +55,25 @@ func (c *call) Err() error {
 func (c *call) Received(bytes int) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.unread += int64(bytes)
+	c.unread += max(int64(bytes), minFrameCost)
 	growth := c.unread - c.peakUnread
 	if growth <= 0 || c.ended {
 		return true
 	}
-	c.peakUnread, c.charged = c.unread, c.charged+growth
-	total := c.share.requests.Add(growth)
-	if total > c.share.limit*c.percent/100 && !c.refused.Swap(true) {
+	c.peakUnread, c.grown = c.unread, c.grown+growth
+	total := c.messages.requests.Add(growth)
+	if total > c.messages.limit*c.percent/100 && !c.refused.Swap(true) {
 		c.share.load.countRefusal(memoryCheck)
 		c.cancel()
 	}
-	return total <= c.share.limit*maxPercent/100
+	return total <= c.messages.limit*maxPercent/100
 }
 
 // consume records that the handler has taken a message. Its size on the wire may be larger, but at most a window follows it.
 func (c *call) consume(bytes int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.unread = min(max(0, c.unread-bytes), StreamWindow)
+	c.unread = min(max(0, c.unread-max(bytes, minFrameCost)), StreamWindow)
 }
 
 // hold charges bytes until release or End. It returns false if the caller has no room for them.
@@ -99,10 +101,10 @@ func (c *call) chargeDecoded(bytes int64) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if growth := bytes - c.peakUnread; growth > 0 && !c.ended && c.isLimited() {
-		if !c.share.charge(growth, c.percent) {
+		if !c.messages.charge(growth, c.percent) {
 			return false
 		}
-		c.peakUnread, c.charged = bytes, c.charged+growth
+		c.peakUnread, c.grown = bytes, c.grown+growth
 	}
 	return true
 }
@@ -139,7 +141,8 @@ func (c *call) End() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.share.requests.Add(-c.charged)
-	c.ended, c.charged = true, 0
+	c.messages.requests.Add(-c.grown)
+	c.ended, c.charged, c.grown = true, 0, 0
 	c.chargeResponsesLocked()
 }
 

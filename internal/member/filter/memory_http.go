@@ -28,7 +28,7 @@ func (f *Filter) WrapScreen(next http.Handler) http.Handler {
 		if IsJSON(r) {
 			id.commonName, id.hasCertificate = "", false
 		}
-		c, err := f.screen(r.Context(), id, method, isGRPC, r.Header, httpCallCost)
+		c, err := f.screen(r.Context(), id, method, r.Header, httpCallCost)
 		defer c.End()
 		if c.isLimited() && r.ProtoMajor == 2 { // Otherwise the server would wait for the client's window after the charge has ended.
 			defer func() { _ = http.NewResponseController(w).Flush() }()
