@@ -50,6 +50,9 @@ const (
 	AnnotationSourceStopped = GroupName + "/source-stopped"
 	// AnnotationMoveCommand on both EtcdClusters of a move is the command line that continues it. Messages quote it.
 	AnnotationMoveCommand = GroupName + "/move-command"
+	// AnnotationMovedFrom is set by `kubectl quorate import` on a cluster that has replaced a StatefulSet. It lists that StatefulSet and
+	// its Services, which the operator then watches. Remove it to end that.
+	AnnotationMovedFrom = GroupName + "/moved-from"
 	// AnnotationBackups is set to "true" on a ServiceAccount to let backup Jobs run under it. Without this opt-in,
 	// permission to create EtcdBackups would give access to any identity in the namespace.
 	AnnotationBackups = GroupName + "/backups"
