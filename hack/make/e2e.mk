@@ -8,7 +8,7 @@ e2e_env = E2E_KUBECONFIG="$(call absolute,$(CLUSTER_STATE))/kubeconfig"
 e2e_gotest = $(throughput) $(e2e_env) GOTESTSUM_FORMAT=testname $(GOTEST) -tags $(base_tags),e2e ./test/e2e -count=1 -parallel $(E2E_PARALLEL)
 e2e_kubectl = $(CLUSTER_STATE)/bin/kubectl --kubeconfig $(CLUSTER_STATE)/kubeconfig
 e2e_tars := $(images_dir)/operator-faults.tar $(images_dir)/e2e-client.tar $(images_dir)/kube-apiserver.tar $(images_dir)/certmanager.tar \
-	$(images_dir)/versitygw.tar $(images_dir)/e2e-etcd.tar
+	$(images_dir)/versitygw.tar $(images_dir)/e2e-etcd.tar $(images_dir)/e2e-etcd-3.6.tar
 other_etcd_releases := $(filter-out $(ETCD_VERSION),$(etcd_releases))
 e2e_members := $(other_etcd_releases:%=$(images_dir)/member-%.tar)
 # Long tests that other tests cover fully or in part. They run only in `make soak` or with RUN=TestX.
@@ -120,6 +120,14 @@ $(images_dir)/e2e-client.tar: $(images_dir)/bin/e2e-client | images-tool
 # For the sources of moves: the local control plane's etcd and etcdctl, at the paths that etcd images use. Both are one multi-call binary.
 $(images_dir)/e2e-etcd.tar: $(CLUSTER_STATE)/bin/etcd | images-tool
 	@$(QUORATE_CLUSTER) image --name quorate.dev/e2e-etcd:e2e --binary $<:/usr/local/bin/etcd --binary $<:/usr/local/bin/etcdctl \
+		--entrypoint /usr/local/bin/etcd --user $(images_user) --out $@
+
+# For the stand-in of Bitnami's chart, which ships etcd 3.6.
+$(images_dir)/bin/etcd-3.6: FORCE
+	$(call images_build,go.etcd.io/etcd/server/v3,-modfile=hack/etcd/3.6/go.mod,.)
+
+$(images_dir)/e2e-etcd-3.6.tar: $(images_dir)/bin/etcd-3.6 $(CLUSTER_STATE)/bin/etcd | images-tool
+	@$(QUORATE_CLUSTER) image --name quorate.dev/e2e-etcd:3.6 --binary $<:/usr/local/bin/etcd --binary $(CLUSTER_STATE)/bin/etcd:/usr/local/bin/etcdctl \
 		--entrypoint /usr/local/bin/etcd --user $(images_user) --out $@
 
 # For TestRealAPIServer. The multi-call binary runs as the API server because of its name in the image.

@@ -6,7 +6,8 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -25,47 +26,63 @@ import (
 )
 
 // TestMoveFromBitnami follows docs/move.md under an application that keeps its address, its password, its watch and its lock.
-// Revisions, users and the names of single pods stay, also after the old Services are deleted. The cluster chart then adopts the cluster.
+// Revisions, users and the names of single pods stay, also after the steps for Helm in docs/after-move.md. The source runs etcd 3.6.
 func TestMoveFromBitnami(t *testing.T) {
 	t.Parallel()
-	ns := newNamespace(t)
-	ns.applyText(readTestdata(t, "bitnami.yaml"))
-	ns.waitForStatefulSet("my-release-etcd", 3)
-	secret := &corev1.Secret{}
-	ns.read("my-release-etcd", secret)
-	root, oldAddress := etcdUser{"root", string(secret.Data["etcd-root-password"])}, ns.portForward("my-release-etcd-0", clientPort)
-	addUsers(t, ns.login(oldAddress, nil, etcdUser{}), root, appUser)
-	app, source := ns.startApplicationPod("my-release-etcd"), ns.login(oldAddress, nil, root)
-	written, err := source.Put(callContext(t), "/app/swapped", "old")
-	must(t, err)
-	c, revision := &cluster{ns, "demo"}, written.Header.Revision
-	oldHash := c.hashAtRevision(source, "the source", revision)
+	m := newBitnamiMove(t, bitnamiChart(), withFastReadiness)
+	app, oldHash := m.startApplicationPod(oldName), m.hashAtRevision(m.source, "the source", m.written)
 
-	assertContains(t, c.runPlugin("import", "my-release-etcd", "--into", "demo", "--dry-run"), "kind: EtcdCluster", "Nothing was done")
-	out := c.runPlugin("import", "my-release-etcd", "--into", "demo", "--yes")
+	assertContains(t, m.runPlugin(m.command("--dry-run")...), "kind: EtcdCluster", `version: "3.6"`, "Nothing was done")
+	out := m.runPlugin(m.command("--yes")...)
+	t.Log(out)
 	assertContains(t, out, "Expected pause of writes: ", "Writes paused for ")
 	app.verifyWithLock()
-	c.waitForReady()
-	ns.waitForStatefulSet("my-release-etcd", 0)
-	ns.assertPVCsKept("data-my-release-etcd-0", "data-my-release-etcd-1", "data-my-release-etcd-2")
-	for _, member := range c.memberNames() {
-		if hash := c.hashAtRevision(ns.login(c.portForward(member, clientPort), nil, root), member, revision); hash != oldHash {
-			promise.Broken(t, "at revision %d, %s has the hash %x, and the source had %x", revision, member, hash, oldHash)
+	m.waitForReady()
+	m.waitForStatefulSet(oldName, 0)
+	m.assertPVCsKept("data-my-release-etcd-0", "data-my-release-etcd-1", "data-my-release-etcd-2")
+	for _, member := range m.memberNames() {
+		if hash := m.hashAtRevision(m.login(m.portForward(member, clientPort), nil, m.root), member, m.written); hash != oldHash {
+			promise.Broken(t, "at revision %d, %s has the hash %x, and the source had %x", m.written, member, hash, oldHash)
 		}
 	}
-	c.assertUsersAndRevisionsMoved(revision)
+	m.assertUsersAndRevisionsMoved(m.written)
+	m.assertOldNamesServeTarget("redirected")
 
-	c.assertOldNamesResolve("redirected")
-	kubectl(t, "-n", ns.name, "delete", "statefulsets,services", "-l", "app.kubernetes.io/instance=my-release") // as helm uninstall does
-	_, manifest, _ := strings.Cut(out, "# BEGIN old names")
-	manifest, _, _ = strings.Cut(manifest, "# END old names")
-	ns.applyText(manifest)
-	c.assertOldNamesResolve("kept")
+	m.create(newBackupPVC(), newPVCStore())
+	m.createBackup("first", pvcStore).waitForComplete()
+	m.runHelmAndWait("upgrade", "--install", "demo", testEnv.repoPath("charts/etcd-cluster"), "--take-ownership", "--force-conflicts",
+		"--set-string=cluster.version=3.6", "--set=cluster.storage.size=1Gi,storeVolume.size=1Gi",
+		`--set-json=cluster.bootstrap={"ifNoBackup":"StartEmpty","restore":{}}`)
+	page, dir := m.loadDocPage("docs/after-move.md"), t.TempDir()
+	for _, step := range []string{">root-password.yaml", "helm uninstall", "kubectl create -f root-password.yaml"} {
+		page.runIn(dir, page.findBlock(step))
+	}
+	m.deleteOldData(page)
+	m.assertRootPasswordKept()
+	m.waitForReady()
+	m.assertOldNamesServeTarget("uninstalled")
+}
 
-	ns.runHelmAndWait("upgrade", "--install", "demo", testEnv.repoPath("charts/etcd-cluster"), "--take-ownership", "--force-conflicts",
-		"--set=cluster.storage.size=1Gi,storeVolume.size=1Gi", `--set-json=cluster.bootstrap={"ifNoBackup":"StartEmpty","restore":{}}`)
-	c.waitForReady()
-	c.assertOldNamesResolve("adopted")
+// TestMoveFromSubchart follows the steps for a subchart in docs/after-move.md. The application keeps its connections and its lock.
+// The printed manifest then changes nothing that matters, as when a GitOps tool applies it.
+func TestMoveFromSubchart(t *testing.T) {
+	t.Parallel()
+	m := newBitnamiMove(t, writeParentChart(t), strings.ReplaceAll(withFastReadiness, "readinessProbe", "etcd.readinessProbe"))
+	app := m.startApplicationPod(oldName)
+	m.moveAndWrite()
+
+	page, dir := m.loadDocPage("docs/after-move.md"), t.TempDir()
+	page.runIn(dir, page.findBlock("kubectl annotate service"))
+	page.runIn(dir, page.findBlock("kubectl annotate secret"))
+	must(t, os.WriteFile(filepath.Join(dir, "values.yaml"), []byte(page.findBlock("existingSecret")), 0o600))
+	page.runIn(dir, strings.NewReplacer("CHART", m.chart, "VERSION", "1.0.0").Replace(page.findBlock("helm upgrade")))
+	m.deleteOldData(page)
+	m.assertRootPasswordKept()
+	m.assertOldNamesServeTarget("upgraded")
+
+	page.runIn(dir, page.findBlock(">old-names.yaml")+"kubectl apply -f old-names.yaml")
+	m.assertOldNamesServeTarget("applied")
+	app.verifyWithLock()
 }
 
 // assertUsersAndRevisionsMoved checks appUser's password and permissions, and swaps a key that the source wrote at the revision.
@@ -84,14 +101,6 @@ func (c *cluster) assertUsersAndRevisionsMoved(revision int64) {
 	}
 	if _, err := tryLogin(address, nil, etcdUser{appUser.name, "wrong"}); err == nil {
 		c.t.Error("a wrong password is accepted")
-	}
-}
-
-// assertOldNamesResolve checks that new pods reach the cluster by the names of Bitnami's Service, and of a single old pod.
-func (c *cluster) assertOldNamesResolve(podPrefix string) {
-	c.t.Helper()
-	for i, host := range []string{"my-release-etcd", "my-release-etcd-2.my-release-etcd-headless"} {
-		assertContains(c.t, c.runPodToCompletion(c.newPlaintextClientPod(fmt.Sprint(podPrefix, i), host, "get", "/app/swapped")), "value: new")
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
-	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -135,13 +134,8 @@ func (m *interruptedMove) testUndo() {
 	m.runPlugin(m.command("--undo")...)
 	m.assertUndone()
 
-	m.killPluginWhen("the source is stopping", func(context.Context) error { // etcd waits for the application's watch until it is killed
-		set := &appsv1.StatefulSet{}
-		if m.read("old", set); *set.Spec.Replicas > 0 {
-			return errors.New("it is not scaled to zero")
-		}
-		return nil
-	}, m.command()...)
+	// etcd waits for the application's watch until it is killed.
+	m.killPluginWhen("the source is stopping", checkScaledToZero(m.key("old")), m.command()...)
 	m.waitForStatefulSet("old", 0)
 	m.assertFenced("the target", m.login(m.portForward(m.memberName(0), clientPort), nil, rootUser))
 	m.t.Log(m.runPlugin(m.command("--undo")...))

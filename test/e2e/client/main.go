@@ -10,6 +10,7 @@ import (
 	"net"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -23,7 +24,7 @@ import (
 	"github.com/quorate/quorate/test/storeserver/relay"
 )
 
-const usage = "usage: client [flags] put KEY VALUE | get KEY | writer PREFIX | steady LISTEN | application LISTEN | relay LISTEN TARGET"
+const usage = "usage: client [flags] put KEY VALUE | get KEY | writer PREFIX | steady LISTEN | application LISTEN | keep-members NAME... | relay LISTEN TARGET"
 
 func main() {
 	if len(os.Args) > 1 && os.Args[1] == "run" {
@@ -121,6 +122,8 @@ func (r *runner) run(ctx context.Context, args []string) error {
 		return r.runSteadyLoad(ctx, args[1])
 	case len(args) == 2 && args[0] == "application":
 		return r.runApplication(ctx, args[1])
+	case len(args) > 1 && args[0] == "keep-members":
+		return r.removeOtherMembers(ctx, args[1:])
 	default:
 		return errors.New(usage)
 	}
@@ -135,6 +138,28 @@ func get(ctx context.Context, c *clientv3.Client, key string) error {
 		return fmt.Errorf("there is no key %q", key)
 	}
 	fmt.Println("value:", string(got.Kvs[0].Value))
+	return nil
+}
+
+// removeOtherMembers removes each member that has none of the names, as the pre-upgrade hook of Bitnami's chart does.
+func (r *runner) removeOtherMembers(ctx context.Context, names []string) error {
+	var list *clientv3.MemberListResponse
+	err := r.retry(ctx, func(ctx context.Context, c *clientv3.Client) (err error) {
+		list, err = c.MemberList(ctx)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	for _, m := range list.Members {
+		if slices.Contains(names, m.Name) {
+			continue
+		}
+		fmt.Println("removing", m.Name)
+		if _, err := r.client.MemberRemove(ctx, m.ID); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 
