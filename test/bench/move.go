@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// moveGoalMiB is the size of the database for which the pause has a goal.
+// moveGoalMiB is the largest database for which the pause has a goal.
 const moveGoalMiB = 100
 
 var (
@@ -121,7 +121,9 @@ func (b *bench) printMove(report applicationReport, pluginOutput []byte) error {
 	printNote("move of %d MiB: the plugin expected a pause of %s, and measured %s; load %s",
 		b.options.moveMiB, expectedPause, reported[1], readFirstFields("/proc/loadavg", 1))
 	var pauseGoal goal
-	if b.options.moveMiB <= moveGoalMiB {
+	if b.options.moveMiB == 0 {
+		pauseGoal = atMost(4)
+	} else if b.options.moveMiB <= moveGoalMiB {
 		pauseGoal = atMost(8)
 	}
 	printResult("move.pause.seconds", report.WriteGap.Seconds(), "seconds", pauseGoal)
