@@ -27,9 +27,9 @@ type importOptions struct {
 	metadata   v1alpha1.Metadata
 	userID     int64
 
-	prepare, undo, sourceStopped bool
-	pauseLimit, timeout          time.Duration
-	confirmation                 session.ConfirmOptions
+	prepare, undo, sourceStopped, printOldNames bool
+	pauseLimit, timeout                         time.Duration
+	confirmation                                session.ConfirmOptions
 	// command is the command line that continues this import.
 	command string
 }
@@ -58,7 +58,8 @@ writes of the old etcd, copies it again, stops it, and lets the new cluster acce
 command is killed, repeat it to continue, or add --undo to return to the old etcd.
 
 STATEFULSET is an etcd in this namespace. Its Services will lead to the new cluster, and its volumes are kept. The root
-password is read from the Secret of the Bitnami chart, or from --etcd-password-secret.
+password is read from the Secret of the Bitnami chart, or from --etcd-password-secret. If Helm or another tool later
+starts the old etcd again or resets its Services, repeat the command to repair that.
 
 --external takes any etcd that pods can reach. The Secret has the key endpoints, and as needed ca.crt, tls.crt, tls.key,
 username and password. You redirect the applications and stop that etcd when the command asks for it.
@@ -66,6 +67,7 @@ username and password. You redirect the applications and stop that etcd when the
 --from takes a cluster that Quorate runs in another namespace or Kubernetes, and hibernates it.`,
 		Example: `  kubectl quorate import my-release-etcd --into demo
   kubectl quorate import my-release-etcd --into demo --undo
+  kubectl quorate import my-release-etcd --into demo --print-old-names | kubectl apply -f -
   kubectl quorate import --external old-etcd -f cluster.yaml
   kubectl quorate import --from staging/demo -f cluster.yaml`,
 		Args: session.MaxArgs(1),
@@ -79,6 +81,7 @@ username and password. You redirect the applications and stop that etcd when the
 	flags.BoolVar(&o.prepare, "prepare", false, "stop after the rehearsal; the old etcd is not changed")
 	flags.BoolVar(&o.undo, "undo", false, "delete the new cluster unless it has accepted writes, and return to the old etcd")
 	flags.BoolVar(&o.sourceStopped, "source-stopped", false, "with --external: confirm that you have stopped every member of the old etcd")
+	flags.BoolVar(&o.printOldNames, "print-old-names", false, "after a move: only print a manifest with the Services of the old etcd, which lead to the new cluster")
 	flags.DurationVar(&o.pauseLimit, "pause-limit", 0, "cancel if the last copy takes longer; by default three times the expected pause, at least 2m")
 	flags.DurationVar(&o.timeout, "timeout", 0, "how long to wait for each other step, such as 5m; 0 means no limit")
 	flags.StringVar(&o.image, "image", "", "with --external: image of the pod that connects to the old etcd; by default the operator's backup image")
@@ -112,8 +115,8 @@ func (o *importOptions) validate(flags *pflag.FlagSet) error {
 			"Run `kubectl get statefulsets` to list the StatefulSets")
 	case o.into != "" && (o.file != "" || o.statefulSet == ""), o.into == "" && o.file == "" && !o.undo:
 		return exit.UsageErrorf("describe the new cluster with -f FILE or, for a StatefulSet, with --into NAME")
-	case o.undo && (o.prepare || o.sourceStopped), o.prepare && o.sourceStopped:
-		return exit.UsageErrorf("specify only one of --prepare, --undo and --source-stopped")
+	case len(slices.DeleteFunc([]bool{o.prepare, o.undo, o.sourceStopped, o.printOldNames}, func(isSet bool) bool { return !isSet })) > 1:
+		return exit.UsageErrorf("specify only one of --prepare, --undo, --source-stopped and --print-old-names")
 	}
 	for _, rule := range []struct {
 		applies bool

@@ -86,12 +86,12 @@ func (m *move) connectToExternal(ctx context.Context) error {
 	return nil
 }
 
-// awaitExternalStop reports whether the user has confirmed that the source is stopped. --yes cannot, and neither can a source that
+// awaitExternalStop ends the run unless the user confirms that the source is stopped. --yes cannot, and neither can a source that
 // does not answer: it may still renew the leases of other clients.
-func (m *move) awaitExternalStop(ctx context.Context) (stopped bool, err error) {
+func (m *move) awaitExternalStop(ctx context.Context) (isLast bool, err error) {
 	if m.options.sourceStopped {
-		err = m.checkNoMemberAnswers(ctx)
-		return err == nil, err
+		m.hasStoppedSource = true
+		return false, m.checkNoMemberAnswers(ctx)
 	}
 	if m.old.etcd == nil {
 		_ = m.old.reconnect(ctx) // The user may have stopped it already.
@@ -116,7 +116,8 @@ func (m *move) awaitExternalStop(ctx context.Context) (stopped bool, err error) 
 			break
 		}
 		if err = m.checkNoMemberAnswers(ctx); exit.Code(err) != exit.Stalled {
-			return err == nil, err
+			m.hasStoppedSource = true
+			return false, err
 		}
 		fmt.Fprintf(m.sess.Out, "Not yet: %v.\n", err)
 	}
@@ -124,7 +125,7 @@ func (m *move) awaitExternalStop(ctx context.Context) (stopped bool, err error) 
 		return false, err
 	}
 	m.sess.PrintLinef(m.sess.Out, "\nThen continue: %s --source-stopped\nTo go back instead: %s", m.options.command, m.old.undoCommand)
-	return false, nil
+	return true, nil
 }
 
 // checkNoMemberAnswers returns an error if an endpoint leads to the source. It may lead to the target by now.

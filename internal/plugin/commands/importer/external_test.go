@@ -76,8 +76,10 @@ func TestExternalPrompt(t *testing.T) {
 	args := "--external old --yes -f " + file
 	silence, _ := io.Pipe()
 	defer silence.Close()
-	plugintest.RequireExitCode(t, f.runWithInput(args, &answer{f.disarm, silence}), exit.Failed, "are not blocked", "The move is canceled")
-	f.requireRestored()
+	plugintest.RequireExitCode(t, f.runWithInput(args, &answer{f.disarm, silence}), exit.Failed, "are not blocked", "The move is canceled",
+		"kubectl delete pvc -n prod -l etcd.quorate.dev/cluster=demo")
+	f.requireWritable(true)
+	f.must(f.api.Delete(t.Context(), get[corev1.PersistentVolumeClaim](f, "data-demo-0")))
 	f.must(f.runWithInput(args, io.MultiReader(strings.NewReader("stopped\n"), &answer{f.members[0].Close, strings.NewReader("stopped\n")})))
 	f.requireOutput("Not yet: the old etcd still answers", "spec.tls.plaintext: Anonymous")
 	f.requireOpen()
@@ -114,7 +116,7 @@ func TestExternalLostConnection(t *testing.T) {
 	})
 	plugintest.RequireExitCode(t, f.run(importExternal), exit.Failed, "may still refuse writes", undoExternal)
 	get[corev1.PersistentVolumeClaim](f, "data-demo-0")
-	plugintest.RequireExitCode(t, f.run("--external old --undo --yes --image any"), exit.Failed, "no Job can start", "etcdctl alarm disarm")
+	plugintest.RequireExitCode(t, f.run("--external old --undo --yes --image any"), exit.Failed, "no Job can start", "--image any -f FILE")
 	f.onWrite = nil
 	f.must(f.run(importExternal + " --undo"))
 	f.requireRestored()

@@ -84,3 +84,25 @@ func (s *oldEtcd) listAlarms(ctx context.Context) (alarms []keyspace.Alarm, err 
 	err = s.retry(ctx, func() error { alarms, err = s.etcd.Alarms(ctx); return err })
 	return alarms, err
 }
+
+// sourceState is what the source has answered at one moment. Its revision is zero if err is set.
+type sourceState struct {
+	err      error
+	fences   []etcd.Fence
+	revision int64
+}
+
+func (s sourceState) isAt(fence etcd.Fence, revision int64) bool {
+	return slices.Contains(s.fences, fence) && s.revision == revision
+}
+
+// observe uses a new connection, because the pods may have been replaced.
+func (s *oldEtcd) observe(ctx context.Context) (state sourceState) {
+	if state.err = s.reconnect(ctx); state.err == nil {
+		state.fences, state.err = s.listFences(ctx)
+	}
+	if state.err == nil {
+		state.revision, state.err = s.readRevision(ctx)
+	}
+	return state
+}

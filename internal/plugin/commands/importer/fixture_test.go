@@ -2,6 +2,7 @@ package importer
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -87,6 +88,12 @@ type fixture struct {
 	// keepPods lets the pods of the source stay after their deletion.
 	keepPods  bool
 	wasOpened bool
+	// emptyURL is the etcd that a source without volumes becomes once its pod is replaced. hasLostData tells whether that has happened.
+	emptyURL    string
+	hasLostData bool
+	// unreadyPods lets the new pods of the source wait for their readiness probe.
+	unreadyPods bool
+	podsCreated int
 
 	interrupt, killRelay context.CancelFunc
 	relayAddresses       sync.Map
@@ -127,7 +134,7 @@ func named(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: 
 func (f *fixture) resetKubernetes() {
 	f.secret = &corev1.Secret{ObjectMeta: named("old"), Data: map[string][]byte{"endpoints": []byte(strings.Join(f.etcd.Endpoints(), ","))}}
 	f.sess, f.wasOpened = plugintest.NewSession(f.T, nil, f.secret, plugintest.NewStore("backups")), false
-	f.api = f.sess.Client.(client.WithWatch)
+	f.api, f.hasLostData, f.podsCreated = f.sess.Client.(client.WithWatch), false, 0
 	f.sess.Client, f.sess.DialPod = interceptor.NewClient(f.api, f.interceptors()), f.dial
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !strings.HasSuffix(r.URL.Path, "/events") {
@@ -287,7 +294,13 @@ func (f *fixture) reconcile() {
 		for i := range *set.Spec.Replicas {
 			meta := named(fmt.Sprint("old-", i))
 			meta.Labels, meta.OwnerReferences = set.Spec.Template.Labels, []metav1.OwnerReference{{UID: set.UID, Controller: new(true)}}
-			f.create(newPod(meta, set.Spec.Template.Spec))
+			if pod := newPod(meta, set.Spec.Template.Spec); !f.find(pod.Name, &corev1.Pod{}) {
+				if f.podsCreated++; f.unreadyPods {
+					pod.Status.Conditions = nil
+				}
+				f.create(pod)
+				f.hasLostData = f.emptyURL != "" && f.podsCreated > 1
+			}
 		}
 	}
 	if source := (&v1alpha1.EtcdCluster{}); f.find("staging/old", source) {
@@ -306,6 +319,9 @@ func (f *fixture) reconcile() {
 	pod.Labels, service.Spec.ClusterIP = etcdcluster.MemberLabels("demo"), "10.96.0.7"
 	if !f.find("demo", target) {
 		_, _ = f.api.Delete(f.Context(), pod), f.api.Delete(f.Context(), service)
+		if secret := (&corev1.Secret{}); f.find("demo-import", secret) && len(secret.OwnerReferences) > 0 {
+			f.must(f.api.Delete(f.Context(), secret))
+		}
 		return
 	}
 	pvc := &corev1.PersistentVolumeClaim{ObjectMeta: named("data-demo-0")}
@@ -322,13 +338,12 @@ func (f *fixture) reconcile() {
 }
 
 func (f *fixture) advanceMove(c *v1alpha1.EtcdCluster) *v1alpha1.MoveStatus {
-	if c.Spec.Bootstrap == nil || c.Spec.Bootstrap.From == nil {
-		return nil
-	}
 	status, fence := c.Status.Move.DeepCopy(), etcd.FenceOf(string(c.UID))
 	switch {
+	case (c.Spec.Bootstrap == nil || c.Spec.Bootstrap.From == nil) && (status == nil || status.Phase == v1alpha1.MoveOpen):
+		return nil
 	case status != nil && status.Revision > 0:
-		if c.Annotations[v1alpha1.AnnotationSourceStopped] == fmt.Sprintf("%s/%d", fence, status.Revision) {
+		if c.Annotations[v1alpha1.AnnotationSourceStopped] == fmt.Sprintf("%s/%d", cmp.Or(status.Fence, fence.String()), status.Revision) {
 			status.Phase, f.wasOpened = v1alpha1.MoveOpen, true
 			f.requireSourceStopped(c)
 		}
@@ -338,7 +353,7 @@ func (f *fixture) advanceMove(c *v1alpha1.EtcdCluster) *v1alpha1.MoveStatus {
 	case slices.Contains(f.listFences(), fence):
 		got, err := f.etcd.Get(f.Context(), "key")
 		f.must(err)
-		return &v1alpha1.MoveStatus{Phase: v1alpha1.MoveFenced, Revision: got.Header.Revision}
+		return &v1alpha1.MoveStatus{Fence: fence.String(), Phase: v1alpha1.MoveFenced, Revision: got.Header.Revision}
 	}
 	return &v1alpha1.MoveStatus{Phase: v1alpha1.MoveRehearsed, CopyMillis: 3000}
 }
@@ -368,6 +383,9 @@ func (f *fixture) dial(ctx context.Context, address string) (net.Conn, error) {
 		return nil, err
 	}
 	_, member, _ := strings.Cut(f.etcd.Endpoints()[ordinal], "://")
+	if f.hasLostData {
+		_, member, _ = strings.Cut(f.emptyURL, "://")
+	}
 	return (&net.Dialer{}).DialContext(ctx, "tcp", member)
 }
 
@@ -430,7 +448,9 @@ func (f *fixture) runUntil(args string, isLast func(o client.Object) bool) error
 // runUntilStopped kills the command when the source is stopped, and the target is not open.
 func (f *fixture) runUntilStopped(args string) {
 	f.Helper()
-	err := f.runUntil(args, func(o client.Object) bool { return o.GetAnnotations()[v1alpha1.AnnotationSourceStopped] != "" })
+	err := f.runUntil(args, func(o client.Object) bool {
+		return readAnnotation[claim](o, annotationClaim).Open || o.GetAnnotations()[v1alpha1.AnnotationSourceStopped] != ""
+	})
 	if !errors.Is(err, errKilled) {
 		f.Fatalf("the command has ended: %v", err)
 	}
@@ -491,7 +511,7 @@ func (f *fixture) requireNoTarget() {
 func (f *fixture) requireOpen() *v1alpha1.EtcdCluster {
 	f.Helper()
 	c := get[v1alpha1.EtcdCluster](f, "demo")
-	if !f.wasOpened || len(c.Annotations) > 0 || c.Spec.Bootstrap != nil && c.Spec.Bootstrap.From != nil || f.find("demo-import", &corev1.Secret{}) {
+	if delete(c.Annotations, v1alpha1.AnnotationMovedFrom); !f.wasOpened || len(c.Annotations) > 0 || c.Spec.Bootstrap != nil && c.Spec.Bootstrap.From != nil || f.find("demo-import", &corev1.Secret{}) {
 		f.Errorf("the move is not complete: opened %t, annotations %v, bootstrap %+v", f.wasOpened, c.Annotations, c.Spec.Bootstrap)
 	}
 	return c

@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/external"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/oldnames"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -44,6 +45,18 @@ type move struct {
 	// target is nil unless the new cluster exists, and belongs to an unfinished move from this source.
 	target *v1alpha1.EtcdCluster
 	record record
+	// oldNames is zero unless a cluster with the name in manifest has replaced this StatefulSet.
+	oldNames oldnames.Record
+
+	// abandoned are the fences that --undo lifts if there is no record. It has asked about only these.
+	abandoned []etcd.Fence
+
+	// The other fields are what this run has done. A later run does it again.
+	hasCreated, isConfirmed, hasVerifiedSource, hasStoppedSource, hasRequestedUndo bool
+	// changedServices lets a run restore what it has changed just after a concurrent undo has removed the claim.
+	changedServices []savedService
+	// mayCancelFenced is false for a run that was still at its question when another one fenced the source.
+	mayCancelFenced bool
 }
 
 func (m *move) close(ctx context.Context) {
@@ -57,20 +70,27 @@ func (m *move) run(ctx context.Context) error {
 	if err := m.load(ctx); err != nil {
 		return err
 	}
-	switch {
+	m.mayCancelFenced = m.options.undo || m.record.isFenced()
+	switch c := m.ownClaim(); {
+	case m.options.printOldNames:
+		return m.printOldNames(ctx)
 	case m.options.undo:
 		return m.undo(ctx)
+	case m.target == nil && (m.oldNames.UID != "" || m.workload != nil && m.workload.claim.Open && m.workload.claim.isFor(m.sess, m.manifest.Name)):
+		return m.repair(ctx)
 	case m.record.Source != "" && (m.options.confirmation.DryRun || m.options.prepare && m.record.isFenced()):
 		m.sess.PrintLinef(m.sess.Out, "The move to %s has already begun, and nothing was done.\n%s", m.manifest.Name, m.adviseNextRun())
 		return nil
 	case m.options.sourceStopped && (!m.record.isSwitching() || m.record.Canceled):
 		return exit.UsageErrorf("no move to %s waits for the old etcd to stop, so nothing was done. Remove --source-stopped", m.manifest.Name)
-	case m.record.Canceled || m.hasUselessRehearsal():
-		if err := m.rollBack(ctx); err != nil {
+	case m.record.Source != "" && m.target == nil, m.record.Canceled, c.Canceled && !m.hasRecreatedTarget(), m.hasUselessRehearsal():
+		if _, err := m.rollBack(ctx); err != nil {
+			return exit.Errorf(exitCode(ctx, err), "%w", m.explainRollBack(err))
+		}
+	case c.Undoing: // That undo has failed or was killed, before it did anything final.
+		if err := m.resume(ctx); err != nil {
 			return err
 		}
-	case m.target == nil && m.workload != nil && m.workload.claim.Open && m.workload.claim.isFor(m.sess, m.manifest.Name):
-		return m.printLastSteps(ctx)
 	}
 	return m.advance(ctx)
 }
@@ -86,6 +106,9 @@ func (m *move) load(ctx context.Context) (err error) {
 		m.fileHash = crc32.ChecksumIEEE(text)
 	}
 	m.old.undoCommand = m.options.command + " --undo"
+	if err := m.loadOldNames(ctx); err != nil || m.options.printOldNames {
+		return err
+	}
 	if m.options.secret != "" {
 		err = m.loadExternal(ctx)
 	} else {
@@ -94,7 +117,13 @@ func (m *move) load(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	return m.loadRecord(ctx)
+	err = m.loadRecord(ctx)
+	if o := &m.options; o.into+o.file == "" && o.statefulSet != "" { // --undo needs neither flag, but its advice to continue does.
+		o.command += " --into " + m.manifest.Name
+	} else if o.into+o.file == "" {
+		o.command += " -f FILE"
+	}
+	return err
 }
 
 // hasUselessRehearsal reports whether the rehearsal of an earlier run has failed, or was for another manifest.
@@ -106,93 +135,129 @@ func (m *move) hasUselessRehearsal() bool {
 	return stalled != nil && stalled.Reason == string(reason.MoveFailed) || m.fileHash != 0 && m.fileHash != m.record.FileHash
 }
 
+// step changes one thing, or waits for it. It reports whether the run ends with it.
+type step func(context.Context) (isLast bool, _ error)
+
+// then returns a step after which the run continues.
+func then(run func(context.Context) error) step {
+	return func(ctx context.Context) (bool, error) { return false, run(ctx) }
+}
+
+// The errors of a run that another one has overtaken.
+var (
+	errCanceled  = exit.Errorf(exit.Failed, "another command has canceled this move")
+	errContinued = exit.Errorf(exit.Stalled, "another command has continued this move")
+)
+
+// nextStep decides from the last observation alone.
+func (m *move) nextStep() (step, error) {
+	switch w, r := m.workload, m.record; {
+	case r.Source == "":
+		return m.createTarget, nil
+	case m.target == nil:
+		return nil, errTargetGone
+	case isOpening(m.target):
+		return m.finish, nil
+	case r.Canceled || m.ownClaim().Undoing:
+		return nil, errCanceled
+	case !r.isFenced() && !m.isConfirmed:
+		return m.rehearseAndAsk, nil
+	case !r.isFenced():
+		return then(m.fence), nil
+	case !r.isSwitching() && m.status().Revision == 0:
+		return then(m.awaitCopy), nil
+	case !r.isSwitching(), w != nil && !w.isStopped() && !m.hasVerifiedSource:
+		return then(m.verifySource), nil
+	case m.relay != nil && !m.hasStoppedSource:
+		return m.awaitExternalStop, nil
+	case w != nil && (!m.hasStoppedSource || !w.isStopped()):
+		return then(m.stopWorkload), nil
+	}
+	return then(m.open), nil // If there is no workload, the user has stopped or deleted the source, and confirmed that.
+}
+
 // advance takes all steps that are left. A failure before the switch cancels the move. After that the user decides, unless the source has changed.
 func (m *move) advance(ctx context.Context) error {
-	isNew := m.target == nil
 	if !m.record.isFenced() {
 		m.old.retrier = m.sess.NewRetrier()
-	}
-	if !m.record.isSwitching() {
 		if err := m.old.reconnect(ctx); err != nil {
 			return m.withAdvice(ctx, err)
 		}
-		if isNew {
-			if err := m.createTarget(ctx); err != nil || m.options.confirmation.DryRun {
-				return err
-			}
+	}
+	for {
+		next, err := m.nextStep()
+		isLast := false
+		if err == nil {
+			isLast, err = next(ctx)
 		}
-		switch err := m.copyData(ctx); {
-		case exit.Code(err) == exit.NotConfirmed && !isNew: // The user has prepared it on purpose.
+		if err != nil || !isLast {
+			err = cmp.Or(err, m.observe(ctx))
+		}
+		_, canceled := m.nextStep()
+		switch {
+		case err == nil && !isLast:
+		case err == nil || m.record.Source == "":
+			return err
+		case errors.Is(err, errTooLate): // Another command has completed the move.
+			return m.printLastSteps(ctx, "")
+		case canceled != nil:
+			m.mayCancelFenced = true
+			return m.cancel(ctx, canceled)
+		case errors.Is(err, errContinued), m.record.isFenced() && !m.mayCancelFenced:
+			return m.withAdvice(ctx, fmt.Errorf("%w. It goes on without this command", errContinued))
+		case exit.Code(err) == exit.NotConfirmed && !m.hasCreated: // The user has prepared it on purpose.
 			return m.withAdvice(ctx, err)
-		case err != nil:
+		case !m.record.isSwitching() || errors.Is(err, errSourceChanged):
 			return m.cancel(ctx, err)
-		case m.options.prepare:
-			m.sess.PrintLinef(m.sess.Out, "%s is prepared, and %s was not changed.\n%s", m.target.Name, m.old.name, m.adviseNextRun())
-			return nil
+		default:
+			return m.withAdvice(ctx, err)
 		}
 	}
-	switch err := m.switchOver(ctx); {
-	case errors.Is(err, errSourceChanged):
-		return m.cancel(ctx, err)
-	case err != nil || !isOpening(m.target):
-		return m.withAdvice(ctx, err)
+}
+
+// observe reads the target and the source's object again.
+func (m *move) observe(ctx context.Context) error {
+	if m.target != nil {
+		if err := m.refresh(ctx); errors.Is(err, errTargetGone) {
+			m.target = nil
+		} else if err != nil {
+			return err
+		}
 	}
-	return m.withAdvice(ctx, m.finish(ctx))
+	if m.workload == nil {
+		return nil
+	}
+	return m.workload.reload(ctx)
 }
 
 // createTarget checks that the move can succeed, and creates the new cluster. A dry run prints it instead.
-func (m *move) createTarget(ctx context.Context) error {
+func (m *move) createTarget(ctx context.Context) (isLast bool, _ error) {
 	target, err := m.planTarget(ctx)
 	if err != nil {
-		return err
+		return false, err
 	}
 	if m.options.confirmation.DryRun {
-		return m.printDryRun(ctx, target)
+		return true, m.printDryRun(ctx, target)
 	}
 	if err := m.writeSecret(ctx); err != nil {
-		return err
+		return false, err
 	}
 	// Ctrl-C does not cancel the request, because its outcome would be unknown.
 	if err := m.sess.Create(context.WithoutCancel(ctx), target, fieldOwner); err != nil {
 		if apierrors.IsForbidden(err) || apierrors.IsInvalid(err) {
 			err = errors.Join(err, m.deleteSecret(ctx))
 		}
-		return fmt.Errorf("%w. %s was not changed", err, m.old.name)
+		return false, fmt.Errorf("%w. %s was not changed", err, m.old.name)
 	}
 	m.setTarget(target)
+	m.hasCreated = true
 	fmt.Fprintf(m.sess.Out, "Created EtcdCluster %s. Rehearsing the copy. Applications can still write.\n", target.Name)
-	return nil
+	return false, nil
 }
 
-// copyData rehearses, asks, and fences the source. It returns once the target serves all data of the source, or after the rehearsal with --prepare.
-func (m *move) copyData(ctx context.Context) error {
-	if !m.record.isFenced() {
-		services, err := m.rehearseAndAsk(ctx)
-		if err != nil || m.options.prepare {
-			return err
-		}
-		if err := m.fence(ctx, services); err != nil {
-			return err
-		}
-	}
-	limit := cmp.Or(m.options.pauseLimit, max(3*m.record.ExpectedPause, minPauseLimit))
-	err := m.whileUnchanged(ctx, time.Second, func(ctx context.Context) error { // Frequent checks would slow the copy, and one follows it.
-		return m.waitForPhase(ctx, v1alpha1.MoveFenced, limit, fmt.Sprintf("The last copy has not finished. Its --pause-limit is %s", limit))
-	})
-	if err != nil {
-		return err
-	}
-	copied := m.record
-	copied.Revision = m.status().Revision
-	if err := m.old.checkUnchanged(ctx, copied); err != nil {
-		return err
-	}
-	return m.updateRecord(ctx, func(r *record) error { r.Revision = copied.Revision; return nil })
-}
-
-func (m *move) rehearseAndAsk(ctx context.Context) ([]savedService, error) {
+func (m *move) rehearseAndAsk(ctx context.Context) (isLast bool, _ error) {
 	if err := m.writeSecret(ctx); err != nil {
-		return nil, err
+		return false, err
 	}
 	noOperator := fmt.Sprintf("No operator has responded in namespace %s. Check that it is running, and that its watchNamespaces include this namespace",
 		m.sess.Namespace)
@@ -200,48 +265,53 @@ func (m *move) rehearseAndAsk(ctx context.Context) ([]savedService, error) {
 		err := m.refresh(ctx)
 		return "", err == nil && (m.target.Status.ObservedGeneration > 0 || m.target.Status.Move != nil), err
 	})
+	if err == nil {
+		err = m.waitForPhase(ctx, v1alpha1.MoveRehearsed, m.options.timeout, "The rehearsal did not finish")
+	}
+	if err == nil && m.record.isFenced() {
+		err = errContinued
+	}
+	if err == nil {
+		err = m.checkSource(ctx) // The rehearsal may have taken long.
+	}
 	if err != nil {
-		return nil, err
+		return false, err
 	}
-	if err := m.waitForPhase(ctx, v1alpha1.MoveRehearsed, m.options.timeout, "The rehearsal did not finish"); err != nil {
-		return nil, err
-	}
-	if err := m.checkSource(ctx); err != nil { // The rehearsal may have taken long.
-		return nil, err
-	}
-	services, preview, err := m.preview(ctx, m.target)
+	_, preview, err := m.preview(ctx, m.target)
 	if err != nil {
-		return nil, err
+		return false, err
 	}
 	preview = fmt.Sprintf("\nExpected pause of writes: %s\n%s", estimatePause(m.status()), preview)
 	if m.options.prepare {
-		m.sess.PrintLinef(m.sess.Out, "%s", preview)
-		return nil, nil
+		m.sess.PrintLinef(m.sess.Out, "%s\n%s is prepared, and %s was not changed.\n%s", preview, m.target.Name, m.old.name, m.adviseNextRun())
+		return true, nil
 	}
-	_, err = m.sess.Confirm(ctx, m.options.confirmation, preview)
-	return services, err
+	m.isConfirmed, err = m.sess.Confirm(ctx, m.options.confirmation, preview)
+	m.mayCancelFenced = m.isConfirmed
+	return false, err
 }
 
 // fence stops the writes of the source. Of two imports that do so at once, at most one succeeds.
-func (m *move) fence(ctx context.Context, services []savedService) error {
-	if err := m.old.checkAlarms(ctx, 0); err != nil { // The user may have taken long to answer.
+func (m *move) fence(ctx context.Context) error {
+	if err := m.old.reconnect(ctx); err != nil { // The user may have taken long to answer, so nothing from before is used.
 		return err
 	}
-	auth, err := m.old.readAuthVersion(ctx)
-	if err != nil {
+	auth, authErr := m.old.readAuthVersion(ctx)
+	revision, revisionErr := m.old.readRevision(ctx)
+	if err := cmp.Or(m.old.checkAlarms(ctx, 0), authErr, revisionErr); err != nil {
 		return err
 	}
 	if m.workload != nil {
-		if err := m.claimWorkload(ctx, services); err != nil {
+		if err := m.claimWorkload(ctx); err != nil {
 			return err
 		}
 	}
 	expected := estimatePause(m.status())
-	err = m.updateRecord(ctx, func(r *record) error {
+	err := m.updateRecord(ctx, func(r *record) error {
 		if r.isFenced() { // A second fence with this ID could hide writes that were accepted in between.
-			return exit.Errorf(exit.Stalled, "another command has continued this move")
+			return errContinued
 		}
-		r.FencedAt, r.Auth, r.ExpectedPause = time.Now(), auth, expected
+		r.FencedAt, r.Auth, r.ExpectedPause, r.MinRevision = time.Now(), auth, expected, revision
 		return nil
 	})
 	if err != nil {
@@ -256,39 +326,78 @@ func (m *move) fence(ctx context.Context, services []savedService) error {
 	return m.old.checkAlarms(ctx, m.record.Fence)
 }
 
-// switchOver has the source stopped, and then lets the operator open the target. It returns without that if the user has yet to stop the source.
-func (m *move) switchOver(ctx context.Context) (err error) {
-	stopped := true
-	switch {
-	case isOpening(m.target):
-		return nil
-	case m.relay != nil:
-		stopped, err = m.awaitExternalStop(ctx)
-	case m.workload != nil: // Otherwise the user has deleted it, and confirmed that.
-		err = m.stopWorkload(ctx)
+// awaitCopy returns once the target serves the last copy.
+func (m *move) awaitCopy(ctx context.Context) error {
+	if m.old.etcd == nil {
+		_ = m.old.reconnect(ctx) // verifySource reports a source that does not answer.
 	}
-	if err != nil || !stopped {
+	limit := cmp.Or(m.options.pauseLimit, max(3*m.record.ExpectedPause, minPauseLimit))
+	return m.whileUnchanged(ctx, time.Second, func(ctx context.Context) error { // Frequent checks would slow the copy, and one follows it.
+		return m.waitForPhase(ctx, v1alpha1.MoveFenced, limit, fmt.Sprintf("The last copy has not finished. Its --pause-limit is %s", limit))
+	})
+}
+
+// verifySource records that the copy has all data of the source. A repeated command may find a source to which there is no way back.
+// Then the user decides whether to give it up.
+func (m *move) verifySource(ctx context.Context) error {
+	copied := m.record
+	copied.Revision = cmp.Or(copied.Revision, m.status().Revision)
+	source, mustAsk := sourceState{}, false
+	if !m.isConfirmed || m.old.etcd == nil {
+		source = m.old.observe(ctx)
+		mustAsk = !source.isAt(copied.Fence, copied.Revision) && (source.err != nil || source.revision < copied.Revision || m.ownClaim().Open)
+	}
+	if mustAsk {
+		m.old.close()
+		if _, err := m.sess.Confirm(ctx, m.options.confirmation, m.describeStop(source, copied.Fence, copied.Revision)); err != nil {
+			return err
+		}
+	} else if err := m.old.checkUnchanged(ctx, copied); err != nil {
 		return err
 	}
+	m.hasVerifiedSource = true
+	return m.updateRecord(ctx, func(r *record) error { r.Revision = copied.Revision; return nil })
+}
+
+// open lets the operator lift the target's fence. The claim is marked first, so that it forbids an undo even if the target is deleted.
+func (m *move) open(ctx context.Context) (err error) {
+	var names oldnames.Record
+	if w := m.workload; w != nil {
+		if names, err = m.buildOldNames(ctx); err != nil {
+			return err
+		}
+		err = w.updateClaim(ctx, m.annotatedCommand(), func(c *claim) error {
+			m.hasStoppedSource = w.isStopped()
+			c.Open = c.Open || m.hasStoppedSource
+			return c.checkActive(m.record.Fence)
+		})
+		if err != nil || !m.hasStoppedSource {
+			return err
+		}
+	}
 	return m.updateRecord(ctx, func(r *record) error {
+		if names.UID != "" {
+			writeAnnotation(m.target, v1alpha1.AnnotationMovedFrom, names)
+		}
 		metav1.SetMetaDataAnnotation(&m.target.ObjectMeta, v1alpha1.AnnotationSourceStopped, fmt.Sprintf("%s/%d", r.Fence, r.Revision))
 		return nil
 	})
 }
 
 // finish waits until the target accepts writes, and removes the traces of the move from it.
-func (m *move) finish(ctx context.Context) error {
+func (m *move) finish(ctx context.Context) (isLast bool, _ error) {
 	if err := m.waitForPhase(ctx, v1alpha1.MoveOpen, m.options.timeout, "The operator continues to open "+m.target.Name); err != nil {
-		return err
+		return false, err
 	}
 	fmt.Fprintf(m.sess.Out, "Writes paused for %s\n", time.Since(m.record.FencedAt).Round(10*time.Millisecond))
 	if w := m.workload; w != nil {
 		if err := w.updateClaim(ctx, "", func(c *claim) error { c.Open = true; return nil }); err != nil {
-			return err
+			return false, err
 		}
-		if err := m.redirectServices(ctx); err != nil { // A controller may have listed the old pods again while they stopped.
-			return err
-		}
+	}
+	m.oldNames, _ = oldnames.Read(m.target)
+	if err := m.redirectServices(ctx, m.oldNames); err != nil { // A controller may have listed the old pods again while they stopped.
+		return false, err
 	}
 	// `kubectl apply` would merge bootstrap.from with the bootstrap of the user's manifest, which is invalid.
 	err := m.sess.PatchCluster(ctx, m.target, func() {
@@ -299,9 +408,9 @@ func (m *move) finish(ctx context.Context) error {
 		}
 	})
 	if err != nil {
-		return err
+		return false, err
 	}
-	return m.printLastSteps(ctx)
+	return true, m.printLastSteps(ctx, ", which accepts writes")
 }
 
 func (m *move) status() v1alpha1.MoveStatus {
@@ -319,6 +428,9 @@ func (m *move) waitForPhase(ctx context.Context, phase v1alpha1.MovePhase, timeo
 			return "", false, err
 		}
 		progress, status := "", m.status()
+		if phase == v1alpha1.MoveRehearsed && m.record.isFenced() || phase == v1alpha1.MoveFenced && (isOpening(m.target) || m.record.Canceled) {
+			return "", true, nil // Another command is ahead, so the phase may not come again.
+		}
 		switch status.Phase {
 		case phase:
 			return "", phase == v1alpha1.MoveRehearsed || status.Revision > 0, nil
@@ -370,7 +482,7 @@ func (m *move) withAdvice(ctx context.Context, err error) error {
 
 func (m *move) adviseNextRun() string {
 	advice := "To continue: " + m.options.command
-	if m.target != nil && isOpening(m.target) {
+	if m.target != nil && isOpening(m.target) || m.ownClaim().Open {
 		return advice
 	}
 	if m.record.isFenced() {

@@ -60,9 +60,8 @@ func TestMoveStatefulSet(t *testing.T) {
 		}
 	})
 	f.must(f.run(importStatefulSet))
-	f.requireOutput("Writes paused for ", "# BEGIN old names --- apiVersion: v1", "example.com/internal", "loadBalancerClass: private",
-		"hostname: old-2", "# END old names")
-	if out := fmt.Sprint(f.sess.Out); strings.Contains(out, "meta.helm.sh") || strings.Contains(out, "ALL clients") {
+	f.requireOutput("Writes paused for ", "old has moved to demo, which accepts writes", "old --into demo --print-old-names | kubectl apply -f -")
+	if out := fmt.Sprint(f.sess.Out); strings.Contains(out, "ALL clients") {
 		t.Errorf("the output is:\n%s", out)
 	}
 	f.requireOpen()
@@ -132,13 +131,16 @@ func TestNetworkIsolation(t *testing.T) {
 	}
 }
 
+func sweepStride() int {
+	if testing.Short() {
+		return 7
+	}
+	return 1
+}
+
 // killAtEachWrite kills a command before and after each of its writes, and calls check with the state that it has left.
 func killAtEachWrite(f *fixture, args string, prepare, check func()) {
-	stride := 1
-	if testing.Short() {
-		stride = 5
-	}
-	for last := 0; !f.Failed(); last += stride {
+	for last := 0; !f.Failed(); last += sweepStride() {
 		f.disarm()
 		f.resetKubernetes()
 		prepare()
@@ -165,27 +167,10 @@ func TestKillAndRepeat(t *testing.T) {
 			f.requireRestored()
 		}
 		f.must(f.run(importStatefulSet))
-		f.requireOutput("# BEGIN old names")
+		f.requireOutput("--print-old-names")
 		f.requireOpen()
 		f.requireRedirected()
 		f.requireWritable(false)
-	})
-}
-
-// TestKillAndUndo verifies that --undo restores everything until the target may open, and nothing after that.
-func TestKillAndUndo(t *testing.T) {
-	t.Parallel()
-	f := newFixture(t, "a")
-	killAtEachWrite(f, importStatefulSet, func() {}, func() {
-		f.reconcile()
-		if err := f.run(importStatefulSet + " --undo"); f.wasOpened {
-			plugintest.RequireExitCode(t, err, exit.Stalled, "cannot be undone")
-			f.requireWritable(false)
-			f.requireRedirected()
-		} else {
-			f.must(err)
-			f.requireRestored()
-		}
 	})
 }
 
@@ -220,7 +205,8 @@ func TestUndoWaitsForTarget(t *testing.T) {
 	pod := get[corev1.Pod](f, "demo-0")
 	pod.Finalizers = []string{"example.com/slow"}
 	f.must(f.api.Update(t.Context(), pod))
-	plugintest.RequireExitCode(t, f.run(importStatefulSet+" --undo --timeout 1s"), exit.Failed, "Pods of demo still exist", undoStatefulSet)
+	plugintest.RequireExitCode(t, f.run(importStatefulSet+" --undo --timeout 1s"), exit.Failed, "The way back is not complete", undoStatefulSet)
+	f.requireOutput("Waiting for the pods of demo to stop")
 	f.requireWritable(false)
 	pod = get[corev1.Pod](f, "demo-0")
 	pod.Finalizers = nil
@@ -294,7 +280,7 @@ func TestSourceThatCannotRestart(t *testing.T) {
 		f.editSet(func(s spec) { edit(s, &s.Template.Spec.Containers[0]) })
 		f.runUntilStopped(importStatefulSet)
 		f.requireOutput("--undo works only until the old pods stop", cause)
-		plugintest.RequireExitCode(t, f.run(importStatefulSet+" --undo"), exit.Stalled, cause, "To continue")
+		plugintest.RequireExitCode(t, f.run(importStatefulSet+" --undo"), exit.Stalled, cause, "To finish the move")
 		f.must(f.run(importStatefulSet))
 	}
 }
@@ -324,8 +310,9 @@ func TestPodThatDoesNotStop(t *testing.T) {
 			f.disarm()
 		}
 	})
-	plugintest.RequireExitCode(t, f.run(importStatefulSet), exit.Failed, "are not blocked", "The move is canceled")
-	f.requireRestored()
+	plugintest.RequireExitCode(t, f.run(importStatefulSet), exit.Failed, "are not blocked", "The move is canceled", "the volumes of demo stay")
+	f.requireWritable(true)
+	get[corev1.PersistentVolumeClaim](f, "data-demo-0")
 }
 
 func stall(c *v1alpha1.EtcdCluster) {

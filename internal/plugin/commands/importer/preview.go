@@ -8,11 +8,11 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/access"
 	"github.com/quorate/quorate/internal/lib/names"
+	"github.com/quorate/quorate/internal/lib/oldnames"
 	"github.com/quorate/quorate/internal/lib/units"
 	"github.com/quorate/quorate/internal/plugin/output"
 )
@@ -64,7 +64,7 @@ func (m *move) preview(ctx context.Context, target *v1alpha1.EtcdCluster) (servi
 		changes = []string{fmt.Sprintf("EtcdCluster %s stops accepting writes, is annotated, and is hibernated. Its volumes stay.", m.old.name)}
 		notes = []string{"Pause any tool that manages the old EtcdCluster. Its schedules and EtcdUsers do not move."}
 	default:
-		if services, err = m.planServices(ctx, target, obstacle == ""); err != nil {
+		if services, err = m.planServices(ctx, obstacle == ""); err != nil {
 			return nil, "", err
 		}
 		changes, notes = describeServices(services, w.set.Spec.ServiceName, target.Name), m.describeRisks()
@@ -97,7 +97,7 @@ func describeServices(services []savedService, headless, target string) (changes
 		change := "keeps pods that are not ready, and is not redirected"
 		switch {
 		case s.Redirect == bySlice:
-			change = fmt.Sprintf("loses its selector. The new EndpointSlice %s leads it and the names of its pods to %s", sliceName(s.Name), target)
+			change = fmt.Sprintf("loses its selector. The new EndpointSlice %s leads it and the names of its pods to %s", oldnames.SliceName(s.Name), target)
 		case s.Redirect == bySelector && s.Name == headless:
 			change = "will select the members of " + target + ". The names of single pods will not resolve, because no EndpointSlice can be created"
 		case s.Redirect == bySelector:
@@ -112,7 +112,7 @@ func describeServices(services []savedService, headless, target string) (changes
 func (m *move) describeRisks() []string {
 	w := m.workload
 	notes := []string{"Pause any tool that manages " + m.old.name + ", and any job that runs `etcdctl alarm disarm`. " +
-		"`helm upgrade` would break the Services, and run the chart's hooks against the new cluster."}
+		"`helm upgrade` would start the old etcd again, and reset its Services. Repeating this command repairs that."}
 	if cause := w.findRestartObstacle(); cause != "" {
 		notes = append(notes, "--undo works only until the old pods stop, because "+cause+".")
 	}
@@ -157,13 +157,13 @@ func (m *move) describeAddress(target *v1alpha1.EtcdCluster) string {
 	return fmt.Sprintf("https://%s, with a certificate that it trusts, as in the Secret %s", address, access.SecretName(target))
 }
 
-// printLastSteps ends a move whose target is open.
-func (m *move) printLastSteps(ctx context.Context) (err error) {
-	c, oldNames := &v1alpha1.EtcdCluster{}, ""
-	if err := m.sess.Get(ctx, client.ObjectKeyFromObject(m.manifest), c); err != nil {
-		return fmt.Errorf("%s was moved to %s: %w. See %s", m.old.name, m.manifest.Name, err, output.DocsURL(guide+"#go-back"))
+// printLastSteps ends a move whose target is open. outcome continues the first sentence with what this run has seen.
+func (m *move) printLastSteps(ctx context.Context, outcome string) error {
+	c, err := m.getMovedCluster(ctx)
+	if err == nil {
+		err = m.deleteSecret(ctx)
 	}
-	if err := m.deleteSecret(ctx); err != nil {
+	if err != nil {
 		return err
 	}
 	steps := []string{fmt.Sprintf("Give %s a store and a schedule, unless it has them: %s", c.Name, output.DocsURL("backup.md")),
@@ -171,26 +171,23 @@ func (m *move) printLastSteps(ctx context.Context) (err error) {
 	if m.options.file != "" {
 		steps[0] = "Apply the other objects of your file, such as a store and a schedule. Only its EtcdCluster was created."
 	}
-	switch w := m.workload; {
-	case w == nil:
+	switch old, _ := oldnames.Read(c); {
+	case m.options.secret != "":
 		steps = append(steps, "Do not clear the alarm of the old etcd. Once the new cluster has a backup, delete the old data and its Secret.")
-	case w.cluster != nil:
+	case m.options.from != "":
 		steps = append([]string{"Lead the applications to " + m.describeAddress(c) + "."}, steps...)
 		steps = append(steps, fmt.Sprintf("Once the new cluster has a backup, delete the EtcdCluster %s, its schedules and its PVCs.", m.old.name))
 	default:
-		if oldNames, err = m.formatOldNames(ctx, c); err != nil {
-			return err
-		}
-		steps = append(steps, fmt.Sprintf("Once the new cluster has a backup, remove %s and its PVCs, but copy the Secret with the root password first. "+
-			"Until then, do not run `helm upgrade`. If etcd is part of another chart, see %s", m.old.name, output.DocsURL(guide+"#after-the-move")))
-		if oldNames == "" {
+		steps = append(steps, fmt.Sprintf("Once the new cluster has a backup, remove %s and its PVCs. Do not run `helm upgrade` or resume GitOps before "+
+			"you have read the order of steps: %s", m.old.name, output.DocsURL(guide+"#after-the-move")))
+		if len(old.Services) == 0 {
 			steps = append([]string{"Lead the applications to " + m.describeAddress(c) + "."}, steps...)
 		} else {
-			steps = append(steps, "`helm uninstall` deletes the old Services too. To keep their names, apply this manifest right after it:")
-			oldNames = "# BEGIN old names\n" + oldNames + "# END old names\n"
+			steps = append(steps, fmt.Sprintf("`helm uninstall` deletes the old Services too. To create them again: %s --print-old-names | kubectl apply -f -",
+				m.options.command))
 		}
 	}
-	fmt.Fprintf(m.sess.Out, "\n%s has moved to %s, which accepts writes.%s\n%s", m.old.name, c.Name, formatList("Steps that are left", steps), oldNames)
+	m.sess.PrintLinef(m.sess.Out, "\n%s has moved to %s%s.%s", m.old.name, c.Name, outcome, formatList("Steps that are left", steps))
 	return nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"maps"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -47,15 +48,19 @@ type record struct {
 	// NewCAs names the CA Secrets that did not exist before the target.
 	NewCAs []string `json:"newCAs,omitempty"`
 
-	// FencedAt is set before the fence is raised, together with Auth and ExpectedPause.
+	// FencedAt is set before the fence is raised, together with Auth, ExpectedPause and MinRevision.
 	FencedAt      time.Time        `json:"fencedAt,omitzero"`
 	Auth          etcd.AuthVersion `json:"auth,omitzero"`
 	ExpectedPause time.Duration    `json:"expectedPause,omitempty"`
+	// MinRevision is one that the source has had. A source with a lower one has lost its data.
+	MinRevision int64 `json:"minRevision,omitempty"`
 	// Revision is the last one of the source. It is set once the target is known to have all data, before any client is led to it.
 	Revision int64 `json:"revision,omitempty"`
 	// Canceled is set before the target is deleted, together with its PVCs. It excludes AnnotationSourceStopped.
 	Canceled bool        `json:"canceled,omitempty"`
 	PVCs     []types.UID `json:"pvcs,omitempty"`
+	// KeepsVolumes is set with Canceled if the target has a complete copy, and the source has not shown the fence.
+	KeepsVolumes bool `json:"keepsVolumes,omitempty"`
 }
 
 func (r record) isFenced() bool { return !r.FencedAt.IsZero() }
@@ -63,7 +68,7 @@ func (r record) isFenced() bool { return !r.FencedAt.IsZero() }
 func (r record) isSwitching() bool { return r.Revision != 0 }
 
 // claim is annotationClaim of a source's StatefulSet or EtcdCluster. It keeps other imports away, and has all that is needed to
-// restore the source, even without the target.
+// restore the source, even without the target. It is in the object that a stop changes, so stopping, opening and undoing exclude each other.
 type claim struct {
 	// Fence is zero if there is no claim.
 	Fence etcd.Fence `json:"fence"`
@@ -74,8 +79,58 @@ type claim struct {
 
 	Replicas int32          `json:"replicas,omitempty"`
 	Services []savedService `json:"services,omitempty"`
-	// Open is set once the target has accepted writes.
+	// Revision and Auth are those of the record. They are set when the source is stopped.
+	Revision int64            `json:"revision,omitempty"`
+	Auth     etcd.AuthVersion `json:"auth,omitzero"`
+	// Undoing is set while the source is started again. A repeated command clears it, unless the undo has become final with Canceled.
+	Undoing  bool `json:"undoing,omitempty"`
+	Canceled bool `json:"canceled,omitempty"`
+	// Open is set before the target may accept writes.
 	Open bool `json:"open,omitempty"`
+}
+
+// checkActive returns errCanceled unless the move with this fence may still stop the source.
+func (c claim) checkActive(fence etcd.Fence) error {
+	if c.Fence != fence || c.Undoing {
+		return errCanceled
+	}
+	return nil
+}
+
+// ownClaim returns the zero value unless the source has a claim of this move.
+func (m *move) ownClaim() claim {
+	if m.workload == nil || m.workload.claim.Fence != m.record.Fence {
+		return claim{}
+	}
+	return m.workload.claim
+}
+
+// recordFromClaim replaces the record of a deleted target. It is zero unless the source has a claim for the name in the manifest.
+func (m *move) recordFromClaim() record {
+	if m.workload == nil || m.workload.claim.Open || !m.workload.claim.isFor(m.sess, m.manifest.Name) {
+		return record{}
+	}
+	c := m.workload.claim
+	return record{Source: m.old.name, Fence: c.Fence, FencedAt: time.Now(), Auth: c.Auth, Revision: c.Revision}
+}
+
+// readRecord also recognizes a cluster that was created on the volumes of a deleted target, by the fence in its data.
+func (m *move) readRecord(c *v1alpha1.EtcdCluster) record {
+	r := readAnnotation[record](c, annotationRecord)
+	hasFence := func(r record) bool {
+		return r.Fence != 0 && c.Status.Move != nil && c.Status.Move.Fence == r.Fence.String()
+	}
+	if fromClaim := m.recordFromClaim(); r.Source == "" && !isOpening(c) && hasFence(fromClaim) {
+		return fromClaim
+	}
+	if !hasFence(r) {
+		r.Fence = fenceOf(c)
+	}
+	return r
+}
+
+func (m *move) hasRecreatedTarget() bool {
+	return m.target != nil && fenceOf(m.target) != m.record.Fence
 }
 
 func (c claim) isFor(sess *session.Session, name string) bool {
@@ -103,12 +158,12 @@ func isOpening(c *v1alpha1.EtcdCluster) bool {
 // isTarget reports whether a cluster belongs to an unfinished move from this source. Without bootstrap.from, it may have other data.
 func (m *move) isTarget(c *v1alpha1.EtcdCluster) bool {
 	isMoving := c.Spec.Bootstrap != nil && c.Spec.Bootstrap.From != nil || c.Status.Move != nil || isOpening(c)
-	return isMoving && readAnnotation[record](c, annotationRecord).Source == m.old.name
+	return isMoving && m.readRecord(c).Source == m.old.name
 }
 
 func (m *move) setTarget(c *v1alpha1.EtcdCluster) {
-	m.target, m.record = c, readAnnotation[record](c, annotationRecord)
-	m.record.Fence, m.old.identity.ClusterID = fenceOf(c), m.record.ClusterID
+	m.target, m.record = c, m.readRecord(c)
+	m.old.identity.ClusterID = m.record.ClusterID
 }
 
 // loadRecord finds the state of an earlier run. Without the name of the target, it takes the move from this source that has come furthest.
@@ -131,6 +186,8 @@ func (m *move) loadRecord(ctx context.Context) error {
 	secret, err := m.getSecret(ctx)
 	if r := readAnnotation[record](secret, annotationRecord); r.Source == m.old.name {
 		m.record, m.old.identity.ClusterID = r, r.ClusterID
+	} else if !slices.ContainsFunc(clusters.Items, func(c v1alpha1.EtcdCluster) bool { return c.Name == m.manifest.Name }) {
+		m.record = m.recordFromClaim()
 	}
 	return err
 }
@@ -159,7 +216,7 @@ func (m *move) updateRecord(ctx context.Context, change func(*record) error) err
 			return err
 		}
 		if m.record.Canceled {
-			return exit.Errorf(exit.Failed, "another command has canceled this move")
+			return errCanceled
 		}
 		before, r := m.target.DeepCopy(), m.record
 		if err := change(&r); err != nil {

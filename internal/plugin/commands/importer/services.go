@@ -9,19 +9,24 @@ import (
 	"slices"
 	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/names"
+	"github.com/quorate/quorate/internal/lib/oldnames"
 	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
+	"github.com/quorate/quorate/internal/plugin/session"
 )
 
 // redirection is the way in which a Service of the source will lead to the target. It is empty if the Service cannot.
@@ -45,7 +50,7 @@ type savedService struct {
 }
 
 // planServices returns the Services that lead to the source's members. Unless redirect is false, it chooses their redirections.
-func (m *move) planServices(ctx context.Context, target *v1alpha1.EtcdCluster, redirect bool) (saved []savedService, _ error) {
+func (m *move) planServices(ctx context.Context, redirect bool) (saved []savedService, _ error) {
 	w, services := m.workload, &corev1.ServiceList{}
 	if err := w.sess.List(ctx, services, client.InNamespace(w.set.Namespace)); err != nil {
 		return nil, err
@@ -69,7 +74,7 @@ func (m *move) planServices(ctx context.Context, target *v1alpha1.EtcdCluster, r
 			s.PublishNotReady = w.claim.Services[j].PublishNotReady // An earlier run has changed it.
 		}
 		if redirect && (!isHeadless || port.ContainerPort == names.PortClient) { // A headless Service cannot map ports.
-			s.Redirect = m.chooseRedirection(ctx, target, s, hasPodNames)
+			s.Redirect = m.chooseRedirection(ctx, s, hasPodNames)
 		}
 		saved = append(saved, s)
 	}
@@ -77,55 +82,58 @@ func (m *move) planServices(ctx context.Context, target *v1alpha1.EtcdCluster, r
 }
 
 // chooseRedirection keeps the names of pods if Kubernetes accepts the EndpointSlice. Not every user may write one.
-func (m *move) chooseRedirection(ctx context.Context, target *v1alpha1.EtcdCluster, s savedService, hasPodNames bool) redirection {
+func (m *move) chooseRedirection(ctx context.Context, s savedService, hasPodNames bool) redirection {
 	if !hasPodNames {
 		return bySelector
 	}
 	if m.target == nil { // A dry run has no address to try.
 		return bySlice
 	}
-	slice, err := m.buildSlice(ctx, target, s)
+	slice, err := m.buildSlice(ctx, s.Name, s.Port.Name, m.workload.listPodNames())
 	if err != nil || client.IgnoreAlreadyExists(m.sess.Create(ctx, slice, client.DryRunAll)) != nil || m.deleteOldEndpoints(ctx, s.Name, client.DryRunAll) != nil {
 		return bySelector
 	}
 	return bySlice
 }
 
-func sliceName(service string) string { return service + "-moved" }
+// listPodNames returns the names of the StatefulSet's pods before the move.
+func (w *workload) listPodNames() (pods []string) {
+	first := ptr.Deref(w.set.Spec.Ordinals, appsv1.StatefulSetOrdinals{}).Start
+	for i := range max(1, w.claim.Replicas) {
+		pods = append(pods, fmt.Sprintf("%s-%d", w.set.Name, first+i))
+	}
+	return pods
+}
 
-func (m *move) buildSlice(ctx context.Context, target *v1alpha1.EtcdCluster, s savedService) (*discoveryv1.EndpointSlice, error) {
-	set, service := m.workload.set, &corev1.Service{}
-	if err := m.sess.Get(ctx, client.ObjectKey{Namespace: target.Namespace, Name: names.ClientService(target.Name)}, service); err != nil {
+// buildSlice returns the EndpointSlice that leads a Service and the names of the old pods to the target.
+func (m *move) buildSlice(ctx context.Context, name, port string, pods []string) (*discoveryv1.EndpointSlice, error) {
+	service := &corev1.Service{}
+	if err := m.sess.Get(ctx, client.ObjectKey{Namespace: m.sess.Namespace, Name: names.ClientService(m.manifest.Name)}, service); err != nil {
 		return nil, err
 	}
 	slice := &discoveryv1.EndpointSlice{
-		ObjectMeta: metav1.ObjectMeta{Namespace: target.Namespace, Name: sliceName(s.Name), Labels: map[string]string{
-			discoveryv1.LabelServiceName: s.Name, discoveryv1.LabelManagedBy: v1alpha1.CreatedByPlugin,
+		ObjectMeta: metav1.ObjectMeta{Namespace: m.sess.Namespace, Name: oldnames.SliceName(name), Labels: map[string]string{
+			discoveryv1.LabelServiceName: name, discoveryv1.LabelManagedBy: v1alpha1.CreatedByPlugin,
 		}},
 		AddressType: discoveryv1.AddressTypeIPv4,
-		Ports:       []discoveryv1.EndpointPort{{Name: &s.Port.Name, Port: new(int32(names.PortClient))}},
+		Ports:       []discoveryv1.EndpointPort{{Name: &port, Port: new(int32(names.PortClient))}},
 	}
-	podsettings.AddMetadata(slice, target.Spec.CommonMetadata)
+	podsettings.AddMetadata(slice, m.manifest.Spec.CommonMetadata)
 	if strings.Contains(service.Spec.ClusterIP, ":") {
 		slice.AddressType = discoveryv1.AddressTypeIPv6
 	}
-	var first int32
-	if set.Spec.Ordinals != nil {
-		first = set.Spec.Ordinals.Start
-	}
-	for i := range max(1, m.workload.claim.Replicas) {
+	for _, pod := range pods {
 		slice.Endpoints = append(slice.Endpoints, discoveryv1.Endpoint{
-			Addresses: []string{service.Spec.ClusterIP}, Hostname: new(fmt.Sprintf("%s-%d", set.Name, first+i)),
-			Conditions: discoveryv1.EndpointConditions{Ready: new(true)},
+			Addresses: []string{service.Spec.ClusterIP}, Hostname: &pod, Conditions: discoveryv1.EndpointConditions{Ready: new(true)},
 		})
 	}
 	return slice, nil
 }
 
 // patchService sets the selector of a Service, the target of its port for clients, and publishNotReadyAddresses. A deleted Service is ignored.
-func (w *workload) patchService(ctx context.Context, s savedService) error {
+func patchService(ctx context.Context, sess *session.Session, s savedService) error {
 	service := &corev1.Service{}
-	if err := w.sess.Get(ctx, client.ObjectKey{Namespace: w.sess.Namespace, Name: s.Name}, service); err != nil {
+	if err := sess.Get(ctx, client.ObjectKey{Namespace: sess.Namespace, Name: s.Name}, service); err != nil {
 		return client.IgnoreNotFound(err)
 	}
 	before := service.DeepCopy()
@@ -135,40 +143,37 @@ func (w *workload) patchService(ctx context.Context, s savedService) error {
 			service.Spec.Ports[i].TargetPort = s.Port.TargetPort
 		}
 	}
-	return w.sess.Patch(ctx, service, client.MergeFrom(before), fieldOwner)
-}
-
-// redirected returns the Service as it is after the move.
-func (s savedService) redirected(target string) savedService {
-	s.Selector, s.PublishNotReady, s.Port.TargetPort = nil, false, intstr.FromInt32(names.PortClient)
-	if s.Redirect == bySelector {
-		s.Selector = labels.Merge(etcdcluster.MemberLabels(target), labels.Set{v1alpha1.LabelServing: "true"})
+	if equality.Semantic.DeepEqual(before, service) {
+		return nil
 	}
-	return s
+	return sess.Patch(ctx, service, client.MergeFrom(before), fieldOwner)
 }
 
-// redirectServices leads the Services in the claim to the target. It can be repeated.
-func (m *move) redirectServices(ctx context.Context) error {
-	for _, s := range m.workload.claim.Services {
-		if s.Redirect == bySlice {
-			slice, err := m.buildSlice(ctx, m.target, s)
-			if err == nil {
-				err = client.IgnoreAlreadyExists(m.sess.Create(ctx, slice, fieldOwner))
-			}
+// clientPortOf returns the only port of a Service in an oldnames.Record, or the zero value.
+func clientPortOf(service corev1.Service) corev1.ServicePort {
+	return append(service.Spec.Ports, corev1.ServicePort{})[0]
+}
+
+// redirectServices leads the old Services to the target. It can be repeated.
+func (m *move) redirectServices(ctx context.Context, old oldnames.Record) error {
+	for _, want := range old.Services {
+		s := savedService{Name: want.Name, Selector: want.Spec.Selector, Port: clientPortOf(want)}
+		if len(s.Selector) == 0 {
+			slice, err := m.buildSlice(ctx, s.Name, s.Port.Name, old.Pods)
 			if err != nil {
 				return err
 			}
-		}
-		if s.Redirect == "" {
-			continue
-		}
-		if err := m.workload.patchService(ctx, s.redirected(m.target.Name)); err != nil {
-			return err
-		}
-		if s.Redirect == bySlice {
-			if err := m.deleteOldEndpoints(ctx, s.Name); err != nil {
+			endpoints := slice.Endpoints
+			if _, err := controllerutil.CreateOrUpdate(ctx, m.sess, slice, func() error { slice.Endpoints = endpoints; return nil }); err != nil {
 				return err
 			}
+		}
+		err := patchService(ctx, m.sess, s)
+		if err == nil && len(s.Selector) == 0 {
+			err = m.deleteOldEndpoints(ctx, s.Name)
+		}
+		if err != nil {
+			return err
 		}
 	}
 	return nil
@@ -188,53 +193,58 @@ func (m *move) deleteOldEndpoints(ctx context.Context, service string, options .
 	return err
 }
 
-// restoreServices leads the Services in the claim to the source. While that is fenced, they include pods that are not ready.
-func (w *workload) restoreServices(ctx context.Context, isFenced bool) error {
-	for _, s := range w.claim.Services {
+// restoreServices leads Services of the claim to the source. While that is fenced, they include pods that are not ready. It writes only
+// what differs.
+func (w *workload) restoreServices(ctx context.Context, services []savedService, isFenced bool) error {
+	for _, s := range services {
 		s.PublishNotReady = s.PublishNotReady || isFenced
-		err := w.patchService(ctx, s)
+		err, slice := patchService(ctx, w.sess, s), &discoveryv1.EndpointSlice{}
 		if err == nil && s.Redirect == bySlice {
-			err = w.sess.Delete(ctx, &discoveryv1.EndpointSlice{ObjectMeta: metav1.ObjectMeta{Namespace: w.sess.Namespace, Name: sliceName(s.Name)}})
+			if err = w.sess.Get(ctx, client.ObjectKey{Namespace: w.sess.Namespace, Name: oldnames.SliceName(s.Name)}, slice); err == nil {
+				err = w.sess.Delete(ctx, slice)
+			}
 		}
-		if err != nil && !apierrors.IsNotFound(err) {
+		if client.IgnoreNotFound(err) != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// formatOldNames returns a manifest with the redirected Services, or "" if there are none.
-func (m *move) formatOldNames(ctx context.Context, target *v1alpha1.EtcdCluster) (manifest string, _ error) {
-	for _, s := range m.workload.claim.Services {
+// buildOldNames returns the redirected Services of the claim, complete enough to create them again. It is zero unless the source is a StatefulSet.
+func (m *move) buildOldNames(ctx context.Context) (oldnames.Record, error) {
+	w, credentials := m.workload, m.options.credentials
+	if w.set == nil {
+		return oldnames.Record{}, nil
+	}
+	old := oldnames.Record{
+		StatefulSet: w.set.Name, UID: w.uid, Fence: m.record.Fence, Revision: m.record.Revision, Pods: w.listPodNames(),
+		User: credentials.user, PasswordSecret: credentials.passwordSecret, TLSSecret: credentials.tlsSecret,
+	}
+	for _, s := range w.claim.Services {
 		if s.Redirect == "" {
 			continue
 		}
 		live := &corev1.Service{}
-		if err := m.sess.Get(ctx, client.ObjectKey{Namespace: target.Namespace, Name: s.Name}, live); client.IgnoreNotFound(err) != nil {
-			return "", err
+		if err := m.sess.Get(ctx, client.ObjectKey{Namespace: m.sess.Namespace, Name: s.Name}, live); client.IgnoreNotFound(err) != nil {
+			return old, err
 		}
-		s = s.redirected(target.Name)
 		spec := live.Spec // Without its class or source ranges, a private load balancer would become public.
-		spec.Selector, spec.ClusterIP, spec.ClusterIPs, spec.HealthCheckNodePort = s.Selector, "", nil, 0
-		if spec.Ports = []corev1.ServicePort{s.Port}; s.Port.Port == 0 {
-			spec.Ports = nil
+		spec.Selector, spec.Ports, spec.ClusterIP, spec.ClusterIPs, spec.HealthCheckNodePort, spec.PublishNotReadyAddresses = nil, nil, "", nil, 0, false
+		if s.Redirect == bySelector {
+			spec.Selector = labels.Merge(etcdcluster.MemberLabels(m.manifest.Name), labels.Set{v1alpha1.LabelServing: "true"})
+		}
+		if s.Port.TargetPort = intstr.FromInt32(names.PortClient); s.Port.Port != 0 {
+			spec.Ports = []corev1.ServicePort{s.Port}
 		}
 		if live.Spec.ClusterIP == corev1.ClusterIPNone || s.Redirect == bySlice {
 			spec.ClusterIP = corev1.ClusterIPNone
 		}
 		// An annotation may keep a load balancer private. Those of deployment tools would claim the Service for the old release.
 		maps.DeleteFunc(live.Annotations, func(key, _ string) bool { return toolAnnotation.MatchString(key) })
-		manifest += formatObject("v1", "Service", metav1.ObjectMeta{Name: s.Name, Annotations: live.Annotations}, map[string]any{"spec": spec})
-		if s.Redirect == bySlice {
-			slice, err := m.buildSlice(ctx, target, s)
-			if err != nil {
-				return "", err
-			}
-			manifest += formatObject(discoveryv1.SchemeGroupVersion.String(), "EndpointSlice", metav1.ObjectMeta{Name: slice.Name, Labels: slice.Labels},
-				map[string]any{"addressType": slice.AddressType, "ports": slice.Ports, "endpoints": slice.Endpoints})
-		}
+		old.Services = append(old.Services, corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: s.Name, Annotations: live.Annotations}, Spec: spec})
 	}
-	return manifest, nil
+	return old, nil
 }
 
 var toolAnnotation = regexp.MustCompile(`(helm\.sh|argoproj\.io|fluxcd\.io|kubectl\.kubernetes\.io)/`)

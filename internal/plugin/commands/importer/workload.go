@@ -10,19 +10,20 @@ import (
 	"strconv"
 	"strings"
 	"sync/atomic"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/retry"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/external"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -43,6 +44,7 @@ type workload struct {
 	object  client.Object
 	set     *appsv1.StatefulSet
 	cluster *v1alpha1.EtcdCluster
+	uid     types.UID
 	claim   claim
 	// pods were running at the last connection, which leads to pod. With TLS, that has presented serverCert.
 	pods        []corev1.Pod
@@ -79,7 +81,7 @@ func (m *move) loadWorkload(ctx context.Context) (err error) {
 		w.object = w.cluster
 	}
 	switch err := w.sess.Get(ctx, client.ObjectKey{Namespace: w.sess.Namespace, Name: name}, w.object); {
-	case apierrors.IsNotFound(err) && m.options.sourceStopped:
+	case apierrors.IsNotFound(err) && (m.options.sourceStopped || m.oldNames.UID != ""):
 		return nil
 	case apierrors.IsNotFound(err):
 		return fmt.Errorf("there is no %s %s in the namespace %s. Run `kubectl get %ss -A` to list them. "+
@@ -89,11 +91,13 @@ func (m *move) loadWorkload(ctx context.Context) (err error) {
 	case w.set != nil && w.set.Labels[v1alpha1.LabelCluster] != "":
 		return exit.UsageErrorf("%[1]s is already managed by Quorate. To move it, use --from %[2]s/%[1]s", name, w.sess.Namespace)
 	}
-	m.workload, w.claim = w, readAnnotation[claim](w.object, annotationClaim)
+	m.workload, w.uid, w.claim = w, w.object.GetUID(), readAnnotation[claim](w.object, annotationClaim)
 	if m.manifest.Name == "" {
 		m.manifest.Name = w.claim.Name
 	}
-	m.secret, err = w.loadCredentials(ctx, m.options.credentials)
+	if m.secret, err = w.loadCredentials(ctx, m.options.credentials); err != nil && m.oldNames.UID != "" {
+		m.secret, err = external.Secret{}, nil // A repair then asks, as for a source that does not answer.
+	}
 	return err
 }
 
@@ -101,7 +105,7 @@ func (m *move) loadWorkload(ctx context.Context) (err error) {
 func (m *move) checkWorkload() error {
 	w := m.workload
 	switch {
-	case w.claim.Fence != 0 && !w.claim.Open:
+	case w.claim.Fence != 0 && w.claim.Fence != m.record.Fence && !w.claim.Open:
 		return m.explainClaim()
 	case w.cluster == nil:
 	case len(m.options.endpoints) == 0 && w.sess.Server() != m.sess.Server():
@@ -109,9 +113,12 @@ func (m *move) checkWorkload() error {
 	default:
 		return etcdcluster.CheckActive(w.cluster)
 	}
+	return w.checkScaling()
+}
+
+func (w *workload) checkScaling() error {
 	if p := w.set.Spec.PersistentVolumeClaimRetentionPolicy; p != nil && p.WhenScaled == appsv1.DeletePersistentVolumeClaimRetentionPolicyType {
-		return exit.Errorf(exit.Stalled, "stopping %s would delete its volumes, so nothing was done. "+
-			"Set its persistentVolumeClaimRetentionPolicy.whenScaled to Retain", m.old.name)
+		return exit.Errorf(exit.Stalled, "stopping %s would delete its volumes. Set its persistentVolumeClaimRetentionPolicy.whenScaled to Retain", w.set.Name)
 	}
 	return nil
 }
@@ -142,6 +149,9 @@ func (w *workload) listPods(ctx context.Context) ([]corev1.Pod, error) {
 // connectToWorkload connects to the first voter that responds, and completes the Secret for the operator's Job.
 func (m *move) connectToWorkload(ctx context.Context) error {
 	w := m.workload
+	if m.record.isFenced() { // From then on, fence and revision identify the data. Members that have lost it may form another cluster.
+		m.old.identity.ClusterID = 0
+	}
 	pods, err := w.listPods(ctx)
 	if err != nil {
 		return err
@@ -220,14 +230,25 @@ func etcdPort(pod *corev1.Pod) corev1.ContainerPort {
 	return port
 }
 
+// reload reads the source's object again. It never accepts another one with that name.
+func (w *workload) reload(ctx context.Context) error {
+	if err := w.sess.Get(ctx, client.ObjectKeyFromObject(w.object), w.object); err != nil {
+		return err
+	}
+	if w.object.GetUID() != w.uid {
+		return exit.Errorf(exit.Failed, "%s was deleted and created again, so it is no longer the source of this move, and stays as it is", w.object.GetName())
+	}
+	w.claim = readAnnotation[claim](w.object, annotationClaim)
+	return nil
+}
+
 // update changes the source's object, based on its latest state.
 func (w *workload) update(ctx context.Context, change func() error) error {
 	return retry.RetryOnConflict(conflictBackoff, func() error {
-		if err := w.sess.Get(ctx, client.ObjectKeyFromObject(w.object), w.object); err != nil {
+		if err := w.reload(ctx); err != nil {
 			return err
 		}
 		before := w.object.DeepCopyObject().(client.Object)
-		w.claim = readAnnotation[claim](before, annotationClaim)
 		if err := change(); err != nil {
 			return err
 		}
@@ -238,9 +259,11 @@ func (w *workload) update(ctx context.Context, change func() error) error {
 // updateClaim changes the claim, and removes one without a fence. command is the new AnnotationMoveCommand of an EtcdCluster, or "".
 func (w *workload) updateClaim(ctx context.Context, command string, change func(*claim) error) error {
 	return w.update(ctx, func() error {
-		if err := change(&w.claim); err != nil {
+		changed := w.claim
+		if err := change(&changed); err != nil {
 			return err
 		}
+		w.claim = changed
 		if writeAnnotation(w.object, annotationClaim, w.claim); w.claim.Fence == 0 {
 			delete(w.object.GetAnnotations(), annotationClaim)
 		}
@@ -252,14 +275,21 @@ func (w *workload) updateClaim(ctx context.Context, command string, change func(
 }
 
 // claimWorkload saves what the move will change. The Services then keep the old pods, whose readiness probes fail under the fence.
-func (m *move) claimWorkload(ctx context.Context, services []savedService) error {
+func (m *move) claimWorkload(ctx context.Context) error {
 	w := m.workload
-	err := w.updateClaim(ctx, m.annotatedCommand(), func(c *claim) error {
-		if c.Fence != 0 && c.Fence != m.record.Fence && !c.Open {
-			return m.explainClaim()
+	services, _, err := m.preview(ctx, m.target)
+	if err != nil {
+		return err
+	}
+	err = w.updateClaim(ctx, m.annotatedCommand(), func(c *claim) error {
+		if own := m.ownClaim(); own.Undoing || own.Revision != 0 {
+			return errContinued
 		}
-		*c = claim{Fence: m.record.Fence, Server: m.sess.Server(), Namespace: m.sess.Namespace, Name: m.target.Name, Services: services}
-		if w.set != nil {
+		if err := m.checkWorkload(); err != nil {
+			return err
+		}
+		*c = m.newClaim()
+		if c.Services = services; w.set != nil {
 			c.Replicas = ptr.Deref(w.set.Spec.Replicas, 1)
 		}
 		return nil
@@ -267,80 +297,78 @@ func (m *move) claimWorkload(ctx context.Context, services []savedService) error
 	if err != nil {
 		return err
 	}
-	return w.restoreServices(ctx, true)
+	m.changedServices = services
+	return w.restoreServices(ctx, services, true)
 }
 
-// releaseWorkload ends a rollback, once the fence is lifted.
-func (m *move) releaseWorkload(ctx context.Context) error {
-	w := m.workload
-	if len(w.claim.Services) > 0 { // The Services would be empty until the next probe. Without one, the source has another problem.
-		_ = m.poll(ctx, 30*time.Second, "", func(ctx context.Context) (string, bool, error) {
-			pods, err := w.listPods(ctx)
-			return "", slices.ContainsFunc(pods, func(p corev1.Pod) bool { return etcdcluster.IsPodReady(&p) }), err
-		})
-	}
-	if err := w.restoreServices(ctx, false); err != nil {
-		return err
-	}
-	return w.updateClaim(ctx, "", func(c *claim) error { *c = claim{}; return nil })
+func (m *move) newClaim() claim {
+	return claim{Fence: m.record.Fence, Server: m.sess.Server(), Namespace: m.sess.Namespace, Name: m.manifest.Name}
 }
 
 func (w *workload) isStopped() bool {
 	return w.cluster != nil && w.cluster.Spec.Hibernated || w.set != nil && ptr.Deref(w.set.Spec.Replicas, 1) == 0
 }
 
-func (w *workload) setStopped(ctx context.Context, stopped bool) error {
-	return w.update(ctx, func() error {
-		switch {
-		case w.claim.Fence == 0: // Nothing would start the source again.
-			return exit.Errorf(exit.Failed, "another command has canceled this move")
-		case w.cluster != nil:
-			w.cluster.Spec.Hibernated = stopped
-		case stopped:
-			w.set.Spec.Replicas = new(int32(0))
-		default:
-			w.set.Spec.Replicas = new(w.claim.Replicas)
-		}
-		return nil
-	})
+// setStopped must be called during update.
+func (w *workload) setStopped(stopped bool) {
+	switch {
+	case w.cluster != nil:
+		w.cluster.Spec.Hibernated = stopped
+	case stopped:
+		w.set.Spec.Replicas = new(int32(0))
+	default:
+		w.set.Spec.Replicas = new(w.claim.Replicas)
+	}
 }
 
 // stopWorkload redirects the Services, stops the source, and waits until none of its pods is left.
 func (m *move) stopWorkload(ctx context.Context) error {
-	w := m.workload
-	if w.claim.Fence != m.record.Fence {
+	if m.ownClaim().Fence == 0 {
 		return exit.Errorf(exit.Stalled, "the annotation %s of %s was changed, so its Services are unknown", annotationClaim, m.old.name)
 	}
-	if m.old.etcd == nil && !w.isStopped() { // An earlier run has checked the source, perhaps long ago.
-		if err := m.old.reconnect(ctx); err != nil {
-			return err
-		}
-		if err := m.old.checkUnchanged(ctx, m.record); err != nil {
-			return err
-		}
+	names, err := m.buildOldNames(ctx)
+	if err != nil {
+		return err
 	}
+	m.changedServices = m.workload.claim.Services
 	return m.whileUnchanged(ctx, pollInterval, func(ctx context.Context) error {
-		if err := m.redirectServices(ctx); err != nil {
+		if err := m.redirectServices(ctx, names); err != nil {
 			return err
 		}
-		return m.poll(ctx, m.options.timeout, "Pods of "+m.old.name+" still exist", func(ctx context.Context) (string, bool, error) {
-			if err := m.refresh(ctx); err != nil { // Another command may be undoing the move.
-				return "", false, err
+		return m.poll(ctx, m.options.timeout, "Pods of "+m.old.name+" still exist", func(ctx context.Context) (_ string, _ bool, err error) {
+			if err = m.refresh(ctx); err == nil {
+				m.hasStoppedSource, err = m.workload.stop(ctx, m.record)
 			}
-			done, err := w.stop(ctx)
-			return fmt.Sprintf("%s has all data, and serves reads. Stopping %s.", m.target.Name, m.old.name), done, err
+			return fmt.Sprintf("%s has all data, and serves reads. Stopping %s.", m.target.Name, m.old.name), m.hasStoppedSource && err == nil, err
 		})
 	})
 }
 
-// stop takes the next step to stop the source, and reports whether no pod may still run, and none can appear.
-func (w *workload) stop(ctx context.Context) (done bool, err error) {
-	if err = w.sess.Get(ctx, client.ObjectKeyFromObject(w.object), w.object); err == nil && !w.isStopped() {
+// stop takes the next step to stop the source of a move, and reports whether no pod may still run, and none can appear.
+func (w *workload) stop(ctx context.Context, r record) (done bool, err error) {
+	check := func() error {
+		if err := w.claim.checkActive(r.Fence); err != nil || w.set == nil || w.isStopped() {
+			return err
+		}
+		return w.checkScaling()
+	}
+	if err = w.reload(ctx); err == nil {
+		err = check()
+	}
+	if err == nil && (!w.isStopped() || w.claim.Revision == 0) {
 		// A kubelet may keep the grace period of a pod's first deletion. If the command is killed here, the pods restart with the fence.
 		if w.set != nil && w.findRestartObstacle() == "" {
 			_, err = w.deletePods(ctx)
 		}
-		err = cmp.Or(err, w.setStopped(ctx, true))
+		err = cmp.Or(err, w.update(ctx, func() error {
+			if err := check(); err != nil {
+				return err
+			}
+			w.claim.Revision, w.claim.Auth = r.Revision, r.Auth
+			writeAnnotation(w.object, annotationClaim, w.claim)
+			w.setStopped(true)
+			return nil
+		}))
 	}
 	if err != nil {
 		return false, err
