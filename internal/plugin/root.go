@@ -2,8 +2,10 @@ package plugin
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
+	"syscall"
 
 	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
@@ -39,7 +41,10 @@ func Run(ctx context.Context, args []string, streams genericiooptions.IOStreams)
 	root.SetIn(streams.In)
 	root.SetOut(streams.Out)
 	root.SetErr(streams.ErrOut)
-	err := root.ExecuteContext(ctx)
+	cmd, err := root.ExecuteContextC(ctx)
+	if errors.Is(context.Cause(ctx), syscall.EPIPE) && (err == nil || cmd.GroupID == "inspect") {
+		return exit.Interrupted // `| head` is no error. Only a command that changes a cluster must say what it leaves behind.
+	}
 	if err != nil {
 		if ctx.Err() != nil && exit.Code(err) == exit.Failed {
 			err = exit.Errorf(exit.Interrupted, "interrupted")

@@ -25,7 +25,7 @@ const Help = `Exit codes:
   2    invalid command line; nothing was done
   3    action required: the cluster is stalled, paused, hibernated or has no quorum, or something blocks the command
   4    not confirmed; nothing was done
-  130  interrupted; an operation that has already started in the cluster continues`
+  130  interrupted, or the output was closed; an operation that has already started in the cluster continues`
 
 // exitError attaches an exit code to an error.
 type exitError struct {

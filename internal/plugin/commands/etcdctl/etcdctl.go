@@ -89,8 +89,9 @@ func runEtcdctl(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClus
 		sess.PrintLinef(sess.ErrOut, "%s has no quorum, so most requests fail with \"context deadline exceeded\". "+
 			"For next steps: kubectl quorate status %s", c.Name, c.Name)
 	}
-	signal.Reset(os.Interrupt, syscall.SIGTERM) // Let Ctrl-C terminate `etcdctl watch`.
-	cobra.EnablePrefixMatching = true           // This is etcdctl's default.
+	// etcdctl uses neither ctx nor the session's streams, so only the default actions can end `etcdctl watch`.
+	signal.Reset(os.Interrupt, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE)
+	cobra.EnablePrefixMatching = true // This is etcdctl's default.
 	ctlv3.MustStart()
 	return nil
 }

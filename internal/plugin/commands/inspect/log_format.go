@@ -65,7 +65,7 @@ func (p logPrinter) print(l logLine) {
 	switch e := parseLogLine(l); {
 	case e.isBelow(p.minLevel):
 	case p.format.IsStructured():
-		_ = p.format.PrintItem(p.out, e) // A closed stdout ends the process with SIGPIPE.
+		_ = p.format.PrintItem(p.out, e) // A closed stdout cancels the command.
 	case e.Level == "":
 		fmt.Fprintf(p.out, "%s  %s\n", e.Member, escapeControls(e.Message))
 	default:
