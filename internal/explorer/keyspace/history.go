@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/history"
 )
 
@@ -126,20 +127,25 @@ func (c *Client) At(revision int64) *Client {
 }
 
 // Revisions is the range of revisions at which etcd can read keys, inclusive.
-type Revisions struct{ Oldest, Current int64 }
+type Revisions struct {
+	Oldest, Current int64
+	// ClusterID is the timeline to which the revisions belong.
+	ClusterID etcd.ClusterID
+}
 
 // FindRevisions returns the revisions that etcd has. Current includes all acknowledged writes, so it needs a quorum. The etcd user
 // must be allowed to read a key under prefix.
 func (c *Client) FindRevisions(ctx context.Context, prefix string) (Revisions, error) {
 	var key string
 	var current int64
+	var id etcd.ClusterID
 	err := c.withReadableRanges(ctx, prefix, func(ranges []keyRange) error {
 		return c.withFailover(ctx, func(ctx context.Context, m *member) error {
 			ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 			defer cancel()
 			resp, err := m.Get(ctx, ranges[0].from, clientv3.WithCountOnly())
 			if err == nil {
-				key, current = ranges[0].from, resp.Header.GetRevision()
+				key, current, id = ranges[0].from, resp.Header.GetRevision(), etcd.ClusterID(resp.Header.GetClusterId())
 			}
 			return err
 		})
@@ -159,5 +165,5 @@ func (c *Client) FindRevisions(ctx context.Context, prefix string) (Revisions, e
 	if err != nil {
 		return Revisions{}, err
 	}
-	return Revisions{Oldest: int64(compacted) + 1, Current: current}, nil
+	return Revisions{Oldest: int64(compacted) + 1, Current: current, ClusterID: id}, nil
 }

@@ -70,7 +70,7 @@ func checkListChanges(t *testing.T, c *Client) {
 	must(t, err)
 	requireChanges(0, first+2)
 	requireChanges(first)
-	if got, err := c.FindRevisions(t.Context(), ""); got != (Revisions{Oldest: first + 1, Current: first + 3}) {
+	if got, err := c.FindRevisions(t.Context(), ""); got.Oldest != first+1 || got.Current != first+3 || got.ClusterID == 0 {
 		t.Errorf("got the revisions %+v: %v", got, err)
 	}
 }

@@ -128,3 +128,19 @@ func (f WriterFunc) Write(text []byte) (int, error) {
 	f(string(text))
 	return len(text), nil
 }
+
+// LateYes is a stdin that lets a test change the world while a prompt waits, and then confirms.
+type LateYes func()
+
+func (change LateYes) Read(answer []byte) (int, error) {
+	change()
+	return copy(answer, "y\n"), nil
+}
+
+// Recreate deletes o, and creates it again with another UID.
+func Recreate(t *testing.T, api client.Client, o client.Object) {
+	t.Helper()
+	fresh := o.DeepCopyObject().(client.Object)
+	fresh.SetResourceVersion("")
+	Must(t, errors.Join(api.Delete(t.Context(), o), api.Create(t.Context(), fresh)))
+}

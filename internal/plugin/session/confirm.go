@@ -100,3 +100,8 @@ func ReadInput(ctx context.Context, read func() (string, error)) (string, error)
 		return "", exit.Errorf(exit.Interrupted, "interrupted, so nothing was done")
 	}
 }
+
+// OutdatedError is the error of a command whose question no longer describes what it would do. change is a clause.
+func OutdatedError(change string) error {
+	return exit.Errorf(exit.Failed, "%s after the preview, so nothing was done. To see the current state, run this command again", change)
+}

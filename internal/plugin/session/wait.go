@@ -111,11 +111,15 @@ func isTransient(err error) bool {
 	return !exit.HasCode(err) && !apierrors.IsForbidden(err) && !apierrors.IsUnauthorized(err) && !apierrors.IsNotFound(err) && !meta.IsNoMatchError(err)
 }
 
-// WaitForObject is like WaitFor, and reads o from the API server before each poll.
+// WaitForObject is like WaitFor, and reads o from the API server before each poll. It fails if o is recreated.
 func (s *Session) WaitForObject(ctx context.Context, o client.Object, w WaitOptions, detachMessage string, poll PollFunc) error {
+	uid := o.GetUID()
 	return s.WaitFor(ctx, w, detachMessage, func(ctx context.Context) (string, bool, error) {
 		if err := s.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
 			return "", false, err
+		}
+		if o.GetUID() != uid {
+			return "", false, exit.Errorf(exit.Failed, "%s was deleted and created again while this command was waiting, so the result is unknown", o.GetName())
 		}
 		return poll(ctx)
 	})

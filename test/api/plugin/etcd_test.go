@@ -73,6 +73,13 @@ func TestPluginEtcdctl(t *testing.T) {
 	if err := user.newSubprocess("etcdctl", "demo", "--", "no-such-word").Run(); err == nil {
 		t.Error("an unknown etcdctl command succeeded")
 	}
+	watch := user.newSubprocess("etcdctl", "demo", "--", "watch", "greeting", "--rev=1")
+	if reader, err := watch.StdoutPipe(); err != nil || reader.Close() != nil {
+		t.Fatal("cannot close the output:", err)
+	}
+	if err := watch.Run(); err == nil || !strings.Contains(err.Error(), "broken pipe") {
+		t.Errorf("a watch without a reader ended with %v", err)
+	}
 	c.updateStatus(func(o *v1alpha1.EtcdCluster) {
 		setCondition(o, v1alpha1.ConditionQuorumAvailable, metav1.ConditionFalse, "QuorumLost", "No linearizable read is answered.")
 	})

@@ -3,23 +3,20 @@
 package plugin
 
 import (
-	"context"
 	"fmt"
 	"os"
-	"os/signal"
 	"path/filepath"
-	"syscall"
 	"testing"
 
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/cli-runtime/pkg/genericiooptions"
 	kscheme "k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin"
+	"github.com/quorate/quorate/internal/plugin/session"
 )
 
 const repoRoot = "../../.."
@@ -35,9 +32,8 @@ var server struct {
 
 func TestMain(m *testing.M) {
 	if os.Getenv(runAsPluginEnv) != "" {
-		ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
-		defer stop()
-		os.Exit(plugin.Run(ctx, os.Args[1:], genericiooptions.IOStreams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr}))
+		ctx, streams := session.NotifyInterrupt(os.Stdin, os.Stdout, os.Stderr)
+		os.Exit(plugin.Run(ctx, os.Args[1:], streams))
 	}
 	os.Exit(runWithAPIServer(m))
 }

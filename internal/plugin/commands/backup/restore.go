@@ -33,6 +33,8 @@ type restoreOptions struct {
 	// source is the backup that request stands for, and backupSummary describes it in the confirmation.
 	source        *v1alpha1.BackupSelector
 	backupSummary string
+	// backup is the EtcdBackup that source names, or nil.
+	backup *v1alpha1.EtcdBackup
 }
 
 // NewRestoreCommand returns the command `kubectl quorate restore`.
@@ -162,6 +164,7 @@ func (o *restoreOptions) resolve(ctx context.Context, sess *session.Session, c *
 	if selected.Point != nil && o.request.Moment.IsZero() {
 		selected.NameEndByTime(ctx)
 	}
+	o.backup = selected.Object
 	o.source, o.backupSummary = selected.BackupSelector(), selected.Describe(time.Now())+adviseOnArchive(o.request, selected)
 	return nil
 }

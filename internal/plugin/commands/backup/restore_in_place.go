@@ -2,6 +2,7 @@ package backup
 
 import (
 	"context"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -13,6 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
+	"github.com/quorate/quorate/internal/plugin/storejob"
 )
 
 // restoreInPlace replaces the data of c. It deletes an EtcdRestore that cannot start, which could otherwise start
@@ -42,6 +44,9 @@ func restoreInPlace(
 	if proceed, err := confirmRestore(ctx, sess, r, options.backupSummary, confirmation); !proceed {
 		return err
 	}
+	if err := checkSameBackup(ctx, sess, options.backup); err != nil {
+		return err
+	}
 	if err := sess.CreateTimestamped(ctx, r, c.Name); err != nil {
 		return err
 	}
@@ -51,6 +56,18 @@ func restoreInPlace(
 	err := waitForRestore(ctx, sess, w, r)
 	if exit.Code(err) == exit.Stalled {
 		return cancelRestore(ctx, sess, r, err)
+	}
+	return err
+}
+
+// checkSameBackup fails if the name of the confirmed EtcdBackup, which may be nil, now stands for other data or for none.
+func checkSameBackup(ctx context.Context, sess *session.Session, confirmed *v1alpha1.EtcdBackup) error {
+	if confirmed == nil {
+		return nil
+	}
+	inv, err := storejob.LoadInventory(ctx, sess)
+	if err == nil && !slices.ContainsFunc(inv.Backups, func(b v1alpha1.EtcdBackup) bool { return b.UID == confirmed.UID }) {
+		return session.OutdatedError("EtcdBackup " + confirmed.Name + " was deleted")
 	}
 	return err
 }

@@ -37,7 +37,15 @@ func confirmRestore(ctx context.Context, sess *session.Session, r *v1alpha1.Etcd
 	}
 	output.PrintParagraph(&description, label, backupSummary)
 	output.PrintParagraph(&description, "Effect", effect)
-	return sess.Confirm(ctx, options, description.String())
+	if proceed, err := sess.Confirm(ctx, options, description.String()); !proceed || options.Yes || r.Spec.Source != v1alpha1.RestoreSourceSurvivor {
+		return proceed, err
+	}
+	// An EtcdRestore names neither the survivor nor the volumes that it deletes, so only a second preview shows that they are the same.
+	current, err := previewRestore(ctx, sess, r.DeepCopy())
+	if err == nil && current != effect {
+		err = session.OutdatedError("the members of " + r.Spec.ClusterName + " have changed")
+	}
+	return err == nil, err
 }
 
 // previewRestore returns the operator's description of the effects of a restore, or an error if it could not start.

@@ -163,6 +163,48 @@ Continue? [y/N] `
 	}
 }
 
+// TestRestoreAnsweredLate verifies that no restore starts from other data than the question named.
+func TestRestoreAnsweredLate(t *testing.T) {
+	for name, test := range map[string]struct {
+		survivor, changed bool
+		message           string
+	}{
+		"same backup":      {},
+		"another backup":   {false, true, "EtcdBackup first was deleted"},
+		"same survivor":    {survivor: true},
+		"another survivor": {true, true, "the members of demo have changed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c, b, effect := newFormedCluster(), plugintest.NewBackup("main", "prod/demo/first.u1"), "From demo-0."
+			sess := plugintest.NewSession(t, func(_ client.Client, o client.Object) {
+				if r, ok := o.(*v1alpha1.EtcdRestore); ok {
+					r.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, string(reason.DryRun), effect)}
+				}
+			}, c, b, plugintest.NewStore("main"))
+			options := restoreOptions{survivor: test.survivor}
+			if !test.survivor {
+				options.request.Backup = "etcdbackup/first"
+			}
+			plugintest.Must(t, options.resolve(t.Context(), sess, c))
+			sess.In = plugintest.LateYes(func() {
+				if test.changed {
+					effect = "From demo-1."
+					plugintest.Recreate(t, sess, b)
+				}
+			})
+			err := restoreInPlace(t.Context(), sess, c, options, session.ConfirmOptions{}, session.WaitOptions{})
+			wantCode, wantRestores := exit.OK, 1
+			if test.changed {
+				wantCode, wantRestores = exit.Failed, 0
+			}
+			plugintest.RequireExitCode(t, err, wantCode, strings.Fields(test.message)...)
+			if n := plugintest.CountObjects(t, sess, &v1alpha1.EtcdRestoreList{}); n != wantRestores {
+				t.Errorf("there are %d EtcdRestores", n)
+			}
+		})
+	}
+}
+
 type readerFunc func([]byte) (int, error)
 
 func (f readerFunc) Read(buf []byte) (int, error) { return f(buf) }

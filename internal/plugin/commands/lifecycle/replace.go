@@ -1,6 +1,7 @@
 package lifecycle
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -71,7 +72,7 @@ func replaceMember(
 	if proceed, err := sess.Confirm(ctx, confirmation, description); !proceed {
 		return err
 	}
-	if err := requestReplacement(ctx, sess, c, oldID); err != nil {
+	if err := requestReplacement(ctx, sess, c, member); err != nil {
 		return err
 	}
 	return sess.WaitForCluster(ctx, w, c, "The replacement continues in the background.", func(c *v1alpha1.EtcdCluster) (bool, error) {
@@ -79,19 +80,27 @@ func replaceMember(
 	})
 }
 
-// requestReplacement sets the replace annotation. It holds only one ID, so an optimistic lock prevents overwriting a
-// concurrent request.
-func requestReplacement(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, id string) error {
+// requestReplacement sets the replace annotation. The answer may have come late, so it repeats the checks, and an
+// optimistic lock ties the request to the state that has passed them.
+func requestReplacement(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, confirmed *v1alpha1.MemberStatus) error {
 	return retry.RetryOnConflict(retry.DefaultBackoff, func() error {
 		latest := &v1alpha1.EtcdCluster{}
 		if err := sess.Get(ctx, client.ObjectKeyFromObject(c), latest); err != nil {
 			return err
 		}
-		if err := checkNoOtherReplacement(latest, id); err != nil {
+		if latest.UID != c.UID || latest.Status.ClusterID != c.Status.ClusterID {
+			return session.OutdatedError(c.Name + " was recreated or restored")
+		}
+		member := etcdcluster.FindMember(latest, confirmed.Name)
+		if member == nil || member.ID != confirmed.ID || member.Ready && !confirmed.Ready {
+			return session.OutdatedError(confirmed.Name + " has recovered or was replaced")
+		}
+		_, noQuorum := describeReplacement(latest, member)
+		if err := cmp.Or(etcdcluster.CheckActive(latest), checkNoOtherReplacement(latest, member.ID), noQuorum); err != nil {
 			return err
 		}
 		before := latest.DeepCopy()
-		metav1.SetMetaDataAnnotation(&latest.ObjectMeta, v1alpha1.AnnotationReplace, id)
+		metav1.SetMetaDataAnnotation(&latest.ObjectMeta, v1alpha1.AnnotationReplace, member.ID)
 		return sess.Patch(ctx, latest, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), client.FieldOwner("kubectl-quorate"))
 	})
 }

@@ -1,14 +1,17 @@
 package lifecycle
 
 import (
+	"io"
 	"strings"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
+	"github.com/quorate/quorate/internal/plugin/session"
 )
 
 func newVoter(name string, ready bool) v1alpha1.MemberStatus {
@@ -79,6 +82,68 @@ func TestReplaced(t *testing.T) {
 func TestRequestReplacement(t *testing.T) {
 	c := plugintest.NewCluster("", newVoter("a", true), newVoter("b", true))
 	sess := plugintest.NewSession(t, nil, c)
-	plugintest.Must(t, requestReplacement(t.Context(), sess, c, "id-a"))
-	plugintest.RequireExitCode(t, requestReplacement(t.Context(), sess, c, "id-b"), exit.Stalled, "a (id-a)") // c is stale: it lacks the first annotation.
+	plugintest.Must(t, requestReplacement(t.Context(), sess, c, &c.Status.Members[0]))
+	// c is stale: it lacks the first annotation.
+	plugintest.RequireExitCode(t, requestReplacement(t.Context(), sess, c, &c.Status.Members[1]), exit.Stalled, "a (id-a)")
+}
+
+// TestReplaceAnsweredLate verifies that no replacement is requested if the question no longer describes the cluster.
+func TestReplaceAnsweredLate(t *testing.T) {
+	type cluster = *v1alpha1.EtcdCluster
+	for name, test := range map[string]struct {
+		change  func(cluster) // nil recreates the cluster.
+		code    int
+		message string
+	}{
+		"only its message changed": {func(c cluster) { c.Status.Members[0].Message = "another" }, exit.OK, ""},
+		"recreated":                {nil, exit.Failed, "demo was recreated"},
+		"restored":                 {func(c cluster) { c.Status.ClusterID = "c02" }, exit.Failed, "or restored"},
+		"recovered":                {func(c cluster) { c.Status.Members[0].Ready = true }, exit.Failed, "a has recovered"},
+		"already replaced":         {func(c cluster) { c.Status.Members[0].ID = "id-new" }, exit.Failed, "was replaced"},
+		"removed":                  {func(c cluster) { c.Status.Members = c.Status.Members[1:] }, exit.Failed, "was replaced"},
+		"another member failed":    {func(c cluster) { c.Status.Members[1].Ready = false }, exit.Stalled, "only 1 ready"},
+		"paused":                   {func(c cluster) { c.Spec.Paused = true }, exit.Stalled, "spec.paused"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := plugintest.NewCluster("", newVoter("a", false), newVoter("b", true), newVoter("c", true))
+			sess := plugintest.NewSession(t, nil, c)
+			sess.In = plugintest.LateYes(func() {
+				if test.change == nil {
+					plugintest.Recreate(t, sess, c)
+					return
+				}
+				changed := c.DeepCopy()
+				test.change(changed)
+				plugintest.Must(t, sess.Update(t.Context(), changed))
+				c.Status.DeepCopyInto(&changed.Status)
+				test.change(changed)
+				plugintest.Must(t, sess.Status().Update(t.Context(), changed))
+			})
+			err := replaceMember(t.Context(), sess, c, "a", session.ConfirmOptions{}, session.WaitOptions{})
+			plugintest.RequireExitCode(t, err, test.code, strings.Fields(test.message)...)
+			stored, err := sess.GetCluster(t.Context(), nil)
+			if plugintest.Must(t, err); (len(stored.Annotations) > 0) != (test.code == exit.OK) {
+				t.Errorf("the annotations are %v", stored.Annotations)
+			}
+		})
+	}
+}
+
+// TestReplaceIsNotDoneByRecreation verifies that a ready member of a new cluster does not count as the replacement.
+func TestReplaceIsNotDoneByRecreation(t *testing.T) {
+	c := plugintest.NewCluster("", newVoter("a", false), newVoter("b", true), newVoter("c", true))
+	c.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, "Steady", "A message.")}
+	sess := plugintest.NewSession(t, func(_ client.Client, o client.Object) {
+		status := &o.(*v1alpha1.EtcdCluster).Status
+		c.Status.DeepCopyInto(status)
+		status.Members[0].ID, status.Members[0].Ready = "id-new", true
+	}, c)
+	sess.Out = plugintest.WriterFunc(func(text string) {
+		if strings.Contains(text, "A message.") {
+			sess.Out = io.Discard
+			plugintest.Recreate(t, sess, c)
+		}
+	})
+	err := replaceMember(t.Context(), sess, c, "a", session.ConfirmOptions{Yes: true}, session.WaitOptions{Wait: true})
+	plugintest.RequireExitCode(t, err, exit.Failed, "demo was deleted and created again")
 }

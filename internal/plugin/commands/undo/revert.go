@@ -71,6 +71,7 @@ func runRevert(ctx context.Context, sess *session.Session, args []string, option
 		return err
 	}
 	defer source.Close()
+	previewed := source.Revisions
 	plan, preview, err := planRevert(ctx, source, options)
 	if err != nil {
 		return keysource.ExplainEtcdError(err)
@@ -84,6 +85,12 @@ func runRevert(ctx context.Context, sess *session.Session, args []string, option
 	}
 	if proceed, err := sess.Confirm(ctx, options.ConfirmOptions, preview); !proceed {
 		return err
+	}
+	// The mod revisions in the plan mean nothing in another cluster. Plain etcd can be recreated with the same ID.
+	if now, err := source.FindRevisions(ctx, options.Prefix); err != nil {
+		return keysource.ExplainEtcdError(err)
+	} else if now.ClusterID != previewed.ClusterID || now.Current < previewed.Current {
+		return session.OutdatedError(source.Target.Title + " was recreated or restored")
 	}
 	outcome, err := applyAcrossAlarms(ctx, source, plan)
 	printOutcome(sess, outcome, len(plan.Writes), options.listAll)
