@@ -97,6 +97,9 @@ const (
 	// MovedAway: a move to another cluster has stopped the writes of this one. It serves only reads.
 	// Next: Use the new cluster, and delete this one. If the move was interrupted, repeat `kubectl quorate import`, or add --undo: docs/move.md.
 	MovedAway Reason = "MovedAway"
+	// MoveFenced: a restore or a recovery does not begin, because a move has stopped the cluster's writes, and both of its sides would accept them.
+	// Next: Finish or undo the move. Without a quorum, stop the other side and confirm that: docs/restore.md#during-a-move.
+	MoveFenced Reason = "MoveFenced"
 	// VerifyingBackup: a Job verifies the backup before the cluster is stopped to restore it. The cluster keeps
 	// serving.
 	VerifyingBackup Reason = "VerifyingBackup"

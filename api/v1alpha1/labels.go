@@ -48,6 +48,9 @@ const (
 	// AnnotationSourceStopped is set by `kubectl quorate import` on the new EtcdCluster once no member of the source runs. Its
 	// value is FENCE/REVISION. If both match status.move, the operator lets the cluster accept writes.
 	AnnotationSourceStopped = GroupName + "/source-stopped"
+	// AnnotationTargetStopped is set by a user on the source of a move that `kubectl quorate import` cannot undo, once no member of the
+	// new cluster runs. Its value is the fence. The operator then allows restores and recoveries, and lifts that fence.
+	AnnotationTargetStopped = GroupName + "/target-stopped"
 	// AnnotationMoveCommand on both EtcdClusters of a move is the command line that continues it. Messages quote it.
 	AnnotationMoveCommand = GroupName + "/move-command"
 	// AnnotationMovedFrom is set by `kubectl quorate import` on a cluster that has replaced a StatefulSet. It lists that StatefulSet and

@@ -17,6 +17,7 @@ func desiredMove(c *v1alpha1.EtcdCluster) state.Move {
 	const maxCommandLength = 500
 	move := state.Move{
 		SourceStopped: bounds.Truncate(c.Annotations[v1alpha1.AnnotationSourceStopped], 40),
+		TargetStopped: bounds.Truncate(c.Annotations[v1alpha1.AnnotationTargetStopped], 40),
 		Command:       bounds.Truncate(c.Annotations[v1alpha1.AnnotationMoveCommand], maxCommandLength),
 	}
 	if from := resource.MoveSource(c); from != nil {

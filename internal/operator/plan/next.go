@@ -20,7 +20,7 @@ type planner struct{ state.Cluster }
 
 func newPlanner(desired state.Desired, observation state.Observation) *planner {
 	p := &planner{state.Cluster{Desired: desired, Observation: observation}}
-	p.AutoRecover = p.AutoRecover && p.Fence() == 0 // A survivor that has missed the fence would accept writes beside the other side of the move.
+	p.AutoRecover = p.AutoRecover && p.RequiredFence() == 0 // A survivor that has missed the fence would accept writes beside the other side of the move.
 	return p
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -54,7 +55,7 @@ func runMoveJob(p *planner, job *state.BackupSource, candidates []state.Member) 
 }
 
 // holdFencedCluster changes nothing in a cluster whose writes a move has stopped, and opens the target once its source has
-// stopped. The fence of a source is never lifted here: that would leave two clusters that accept writes.
+// stopped. No fence is lifted before the other side has stopped: that would leave two clusters that accept writes.
 func holdFencedCluster(p *planner) *Decision {
 	switch fence := p.Fence(); {
 	case fence == 0:
@@ -63,8 +64,30 @@ func holdFencedCluster(p *planner) *Decision {
 		return openMovedCluster(p)
 	case !p.HasQuorum(): // Even to lift the fence, the user needs the quorum back.
 		return nil
+	case p.IsOtherSideStopped(fence):
+		return act(action.DisarmCorrupt{ID: etcd.MemberID(fence)}, reason.Moving, "The other side of the move has stopped. Accepting writes.")
 	}
 	return blocked(reason.MovedAway, "A move to another cluster has stopped the writes of this one."+p.movedAwayAdvice())
+}
+
+// checkFenceNotRequired blocks a restore or a recovery while the other side of a move may run. Restored data has no fence, and a
+// survivor may have missed it. `kubectl quorate import` needs a quorum to finish a move, and to lift the fence of a source.
+func (p *planner) checkFenceNotRequired() *Decision {
+	const cause = "A move has stopped this cluster's writes. The restore waits until the move has ended, because both sides could otherwise accept writes."
+	switch fence := p.RequiredFence(); {
+	case fence == 0:
+		return nil
+	case fence == p.OwnFence() && (p.HasQuorum() || p.Hibernated):
+		return blocked(reason.MoveFenced, cause+p.moveAdvice())
+	case p.HasQuorum() || p.Hibernated:
+		return blocked(reason.MoveFenced, cause+p.movedAwayAdvice())
+	case fence == p.OwnFence():
+		return p.blockedOnceLasted(reason.MoveFenced, cause, "Cancel the move with `kubectl quorate import --undo`. "+
+			"Only if the old etcd will never run again, set the annotation etcd.quorate.dev/source-stopped="+p.SourceStoppedValue()+" instead.")
+	default:
+		return p.blockedOnceLasted(reason.MoveFenced, cause, "The new cluster may have the newest data. Only to give that up, delete its EtcdCluster and "+
+			"wait until its pods are gone. Then set the annotation etcd.quorate.dev/target-stopped="+fence.String()+" on this cluster.")
+	}
 }
 
 // movedAwayAdvice is the next step for the source of a move. The plugin removes its command when the move is complete.
@@ -80,6 +103,8 @@ func openMovedCluster(p *planner) *Decision {
 	switch want := p.SourceStoppedValue(); {
 	case !p.HasQuorum() && p.Move.SourceStopped == want: // There is no way back to the source, so the usual recoveries apply.
 		return nil
+	case !p.HasQuorum() && p.RestoreRequest != nil && p.RestoreRequest.FromSurvivor:
+		return p.checkFenceNotRequired()
 	case !hasLeader:
 		return wait(reason.Moving, fmt.Sprintf("The cluster accepts no writes until the move is complete, and has no leader. Waiting for %s.",
 			cmp.Or(state.NotReadyMessages(slices.DeleteFunc(p.MembersWithPods(), state.Member.IsHealthy)), "its pods"))+p.moveAdvice())

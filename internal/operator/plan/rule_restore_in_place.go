@@ -107,6 +107,10 @@ func stopForRestore(p *planner, record *state.RestoreRecord) *Decision {
 		return act(action.RollBackRestore{To: p.Record.Epoch}, reason.RollingBackRestore,
 			fmt.Sprintf("EtcdRestore %q was deleted before it replaced anything. The cluster keeps its data.", record.Name))
 	}
+	if p.RequiredFence() != 0 {
+		return act(action.RollBackRestore{To: p.Record.Epoch}, reason.RollingBackRestore,
+			fmt.Sprintf("A move has stopped the writes before EtcdRestore %q replaced anything. The cluster keeps its data.", record.Name))
+	}
 	if d := checkNewEpochUnused(p, record); d != nil {
 		return d
 	}

@@ -11,7 +11,9 @@ import (
 
 // restoreBlocker returns the problem that keeps a restore from a backup from starting, or nil if it can start.
 func (p *planner) restoreBlocker(request *state.RestoreRequest) *state.Problem {
-	switch {
+	switch fenced := p.checkFenceNotRequired(); {
+	case fenced != nil:
+		return &state.Problem{Reason: fenced.Reason, Message: fenced.Message, Transient: fenced.Outcome == OutcomeWait}
 	case p.Hibernated:
 		return &state.Problem{Reason: reason.Hibernated, Message: "The cluster is hibernated. Set spec.hibernated to false: the restore then begins."}
 	case p.TimelineToReplace() == 0:

@@ -15,7 +15,7 @@ import (
 // checkRecoveryPreconditions blocks or waits while no member may become the survivor. restoreName is the EtcdRestore
 // in which the user can declare members lost, or "" if there is none yet.
 func (p *planner) checkRecoveryPreconditions(survey memberSurvey, restoreName string) *Decision {
-	if d := cmp.Or(p.awaitPossibleQuorum(survey), p.checkUnreachableWrites(survey)); d != nil {
+	if d := cmp.Or(p.awaitPossibleQuorum(survey), p.checkFenceNotRequired(), p.checkUnreachableWrites(survey)); d != nil {
 		return d
 	}
 	withoutList := list.Filter(survey.membersWithData, state.Member.LacksMemberList)

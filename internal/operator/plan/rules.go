@@ -114,7 +114,7 @@ var quorumRules = []rule{
 	{"scaledByHand", revertManualScaleDown},
 	// Delete a new, empty PVC whose pod occupies the only node on which a member with data can run.
 	{"displacement", freeNodeForMember},
-	// Stop here while a move has stopped all writes. Open its target once the source has stopped.
+	// Stop here while a move has stopped all writes. Lift the fence once the other side has stopped.
 	{"move", holdFencedCluster},
 	// Stop here if an entry of the log crashes etcd. A survivor would crash on it too.
 	{"applyCrash", inPhase(PhaseNoQuorum, reportApplyCrash)},

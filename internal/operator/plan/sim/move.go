@@ -2,6 +2,7 @@ package sim
 
 import (
 	"cmp"
+	"math"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -38,6 +39,7 @@ const (
 
 var (
 	ownFence  = etcd.FenceOf(clusterUID)
+	awayFence = etcd.FenceOf("another cluster")
 	moveSteps = [...]label{
 		moveApplied: "the rehearsal's copy arrives", moveRehearsed: "the source is fenced",
 		moveSourceFenced: "the final copy arrives", moveCopied: "the source stops",
@@ -134,7 +136,9 @@ func (s *Story) moveKeywords() keywords {
 	return keywords{
 		"applied": step(moveApplied), "rehearsed": step(moveRehearsed), "copied": step(moveCopied), "stopped": step(moveSourceStopped),
 		"wrongAnnotation": &m.wrongAnnotation, "command": &s.desired.Move.Command,
-		"away": &o.away, // the cluster is the source of a move, and has its fence
+		"away":          &o.away,   // the cluster is the source of a move, and has its fence
+		"missed":        &o.missed, // this member of the source has not received the fence
+		"targetStopped": &s.desired.Move.TargetStopped,
 		"job": func(jobState string) {
 			o.job = &state.BackupSource{Job: "demo-restore", State: state.JobState(jobState)}
 		},
@@ -146,7 +150,8 @@ func (s *Story) moveKeywords() keywords {
 
 // moveOverlay holds the details of a move that a story sets.
 type moveOverlay struct {
-	away bool
+	away   bool
+	missed string
 	// job replaces the model's Job, unless it is nil.
 	job *state.BackupSource
 	// recorded is the fence in the status.
@@ -156,16 +161,28 @@ type moveOverlay struct {
 func (s *Story) overlayMove(o *state.Observation) {
 	o.BackupSource, o.Record.Fence = cmp.Or(s.move.job, o.BackupSource), s.move.recorded
 	for _, m := range o.Members {
-		if s.move.away && m.Agent != nil && m.Agent.Etcd != nil {
-			m.Agent.Etcd.Fences = []etcd.Fence{etcd.FenceOf("another cluster")}
+		if s.move.away && string(m.Name) != s.move.missed && m.Agent != nil && m.Agent.Etcd != nil {
+			m.Agent.Etcd.Fences = []etcd.Fence{awayFence}
 		}
 	}
 	s.move.recorded = (&state.Cluster{Desired: s.Desired(), Observation: *o}).Fence() // Each reconcile stores this in the status.
 }
 
-// applyToMove starts or deletes the Job that a story has set.
+// applyToMove starts or deletes the Job that a story has set, and follows the fence through restores and recoveries.
 func (s *Story) applyToMove(a action.Action) {
-	switch a.(type) {
+	switch a := a.(type) {
+	case action.SwitchEpoch: // Restored data has no fence, and spec.bootstrap.from no longer applies.
+		s.move, s.model.move = moveOverlay{}, move{}
+	case action.ForceNewCluster: // The new timeline has the fences of its survivor.
+		s.move.away = s.move.away && string(a.Name) != s.move.missed
+		if s.model.move.fenced != 0 {
+			s.model.move.fenced = math.MaxUint8
+		}
+	case action.DisarmCorrupt:
+		s.move.away = s.move.away && a.ID.Fence() != awayFence
+		if a.ID.Fence() == ownFence {
+			s.model.move.fenced = 0
+		}
 	case action.SendSnapshot:
 		s.move.job = nil
 	case action.DeleteSendJob:

@@ -4,6 +4,18 @@ package sim
 // owners of PVCs. In these rows, scenario names a story file that must fail, and wantOutput is a part of the failure's
 // output.
 var storyMutants = []mutant{
+	{"restores-a-fenced-cluster", "rule_restore_in_place_preconditions.go",
+		`case fenced != nil:`, `case fenced != nil && !planted("restores-a-fenced-cluster"):`,
+		"move_restore", "BeginRestore"},
+	{"stops-a-fenced-cluster", "rule_restore_in_place.go",
+		`if p.RequiredFence() != 0 {`, `if p.RequiredFence() != 0 && !planted("stops-a-fenced-cluster") {`,
+		"move_restore", "SwitchEpoch"},
+	{"trusts-the-status-for-the-fence", "state/move.go",
+		`fence == 0 && !hasLeader`, `fence == 0 && !planted("trusts-the-status-for-the-fence") && !hasLeader`,
+		"move_restore", "BeginRestore"},
+	{"lifts-the-fence-of-a-source", "rule_move.go",
+		`case p.IsOtherSideStopped(fence):`, `case p.IsOtherSideStopped(fence) || planted("lifts-the-fence-of-a-source"):`,
+		"move_restore", "DisarmCorrupt"},
 	{"replaces-at-the-first-difference", "state/key_hashes.go",
 		`first < len(comparisons)-1`, `(first < len(comparisons)-1 || planted("replaces-at-the-first-difference"))`,
 		"corruption", "RemoveMember"},

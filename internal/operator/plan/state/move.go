@@ -3,6 +3,7 @@ package state
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -16,6 +17,8 @@ type Move struct {
 	Replaces []etcd.ClusterID
 	// SourceStopped is the annotation etcd.quorate.dev/source-stopped.
 	SourceStopped string
+	// TargetStopped is the annotation etcd.quorate.dev/target-stopped.
+	TargetStopped string
 	// Command is the command line that continues the move, or is empty if it is unknown.
 	Command string
 }
@@ -77,6 +80,31 @@ func (c *Cluster) MoveRevision() int64 { return c.FollowRecoveries(c.Record.Clus
 // SourceStoppedValue returns the value of Move.SourceStopped that opens the cluster.
 func (c *Cluster) SourceStoppedValue() string {
 	return fmt.Sprintf("%s/%d", c.OwnFence(), c.MoveRevision())
+}
+
+// IsOtherSideStopped reports whether an annotation confirms that the other side of the move with this fence has stopped.
+func (c *Cluster) IsOtherSideStopped(fence etcd.Fence) bool {
+	if fence == c.OwnFence() {
+		return c.Move.SourceStopped == c.SourceStoppedValue()
+	}
+	// The survivor of a target keeps its fence, on a timeline that did not begin with it.
+	return c.Move.TargetStopped == fence.String() || strings.HasPrefix(c.Move.SourceStopped, fence.String()+"/")
+}
+
+// RequiredFence returns the fence that a formed cluster must keep because the other side of its move may run, or zero.
+// Without a leader, the report of any member counts, because the status may have missed the fence or lost it.
+func (c *Cluster) RequiredFence() etcd.Fence {
+	fence := c.Fence()
+	_, hasLeader := c.LeaderWithQuorum()
+	for i := range c.Members {
+		if report := c.Members[i].Agent; fence == 0 && !hasLeader && report != nil && report.Etcd != nil && len(report.Etcd.Fences) > 0 {
+			fence = report.Etcd.Fences[0]
+		}
+	}
+	if fence == 0 || !c.IsFormed() || c.IsOtherSideStopped(fence) {
+		return 0
+	}
+	return fence
 }
 
 // MovePhase returns how far a move to this cluster has come, or "" if there is none to report.
