@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/oldnames"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
@@ -74,6 +75,9 @@ func (m *move) run(ctx context.Context) error {
 	switch c := m.ownClaim(); {
 	case m.options.printOldNames:
 		return m.printOldNames(ctx)
+	case m.record.Source == "" && m.recordFromClaim().Source != "": // A cluster has the name of the deleted target.
+		return exit.Errorf(exit.Stalled, "EtcdCluster %s does not serve the copy of %s, so nothing was done. If it is starting on the kept volumes, "+
+			"wait, and repeat the command. Otherwise delete it: %s", m.manifest.Name, m.old.name, output.DocsURL(guide+"#start-on-the-kept-volumes"))
 	case m.options.undo:
 		return m.undo(ctx)
 	case m.target == nil && (m.oldNames.UID != "" || m.workload != nil && m.workload.claim.Open && m.workload.claim.isFor(m.sess, m.manifest.Name)):

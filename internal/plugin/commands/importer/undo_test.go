@@ -196,6 +196,7 @@ func TestSourceReturnsEmpty(t *testing.T) {
 		if deletesTarget {
 			recreated := &v1alpha1.EtcdCluster{ObjectMeta: named("demo")}
 			f.create(recreated)
+			plugintest.RequireExitCode(t, f.run(importStatefulSet), exit.Stalled, "wait, and repeat the command")
 			recreated.Status = target.Status
 			f.must(f.api.Status().Update(t.Context(), recreated))
 		}
