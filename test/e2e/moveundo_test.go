@@ -80,9 +80,9 @@ func TestMoveFinishedOnKeptVolumes(t *testing.T) {
 	assertContains(t, m.runFailing(m.command("--undo", "--yes")...), "move.md#start-on-the-kept-volumes")
 	m.assertPVCsKept(m.pvcName(0), m.pvcName(1), m.pvcName(2))
 
-	m.create(&v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: m.name}, Spec: v1alpha1.EtcdClusterSpec{
-		Version: deleted.Spec.Version, Replicas: deleted.Spec.Replicas, Storage: deleted.Spec.Storage, TLS: deleted.Spec.TLS,
-	}})
+	page := m.loadDocPage("docs/move.md")
+	m.applyText("   apiVersion: etcd.quorate.dev/v1alpha1\n   kind: EtcdCluster\n   metadata: {name: demo}\n" + page.findBlock("the number of PVCs"))
+	page.runIn(t.TempDir(), page.findBlock("kubectl wait"))
 	t.Log(m.runPlugin(m.command("--yes")...))
 	m.waitForStatefulSet(oldName, 0)
 	m.writeToTarget()

@@ -77,8 +77,8 @@ func TestPluginImport(t *testing.T) {
 	})
 	out, moved := admin.run(0, "", args...), &v1alpha1.EtcdCluster{}
 	assertContains(t, out, "Writes paused for ")
-	if !exists("fresh", moved) || moved.Spec.Bootstrap != nil || len(moved.Annotations) > 0 || exists("fresh-import", &corev1.Secret{}) {
-		t.Errorf("traces of the move remain: %+v", moved)
+	if !exists("fresh", moved) || moved.Spec.Bootstrap != nil || len(moved.Annotations) != 1 || exists("fresh-import", &corev1.Secret{}) {
+		t.Errorf("the move has left more or less than the record of the old names: %+v", moved)
 	}
 	if !exists("old-clients", service) || !exists("old", headless) || service.Spec.Selector["app"] != "" || len(headless.Spec.Selector) > 0 {
 		t.Errorf("the Services select %v and %v", service.Spec.Selector, headless.Spec.Selector)
@@ -88,12 +88,11 @@ func TestPluginImport(t *testing.T) {
 		t.Errorf("after the move, a write to the source returns %v", err)
 	}
 
-	_, manifest, _ := strings.Cut(out, "# BEGIN old names\n---\n")
+	manifest := strings.TrimPrefix(user.run(0, "", append(args, "--print-old-names")...), "---\n")
 	documents := strings.Split(manifest, "---\n")
 	for _, document := range documents {
 		o := &unstructured.Unstructured{}
 		err := yaml.Unmarshal([]byte(document), o)
-		o.SetNamespace(c.namespace)
 		if err = errors.Join(err, server.Delete(t.Context(), o.DeepCopy()), server.Create(t.Context(), o)); err != nil || len(documents) != 3 {
 			t.Errorf("one of %d documents cannot replace its object: %v\n%s", len(documents), err, document)
 		}

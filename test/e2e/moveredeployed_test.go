@@ -1,0 +1,153 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/test/promise"
+)
+
+// oldNamesDeadline is the time within which docs/after-move.md promises a report.
+const oldNamesDeadline = 5 * time.Minute
+
+// TestMoveSurvivesRedeployment deploys the old release again after a move. The cluster reports that, and the command in its message repairs it.
+func TestMoveSurvivesRedeployment(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]func(*testing.T){
+		"upgrade": testUpgradeAfterMove, "rollback": testRollbackAfterMove, "ephemeral": testWritableSourceAfterMove,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(t)
+		})
+	}
+}
+
+// testUpgradeAfterMove upgrades a release like that in Milvus, which has no hook and no authentication.
+func testUpgradeAfterMove(t *testing.T) {
+	m := newBitnamiMove(t, bitnamiChart(), withFastReadiness, withoutHook, withoutAuth, likeHelm3)
+	m.moveAndWrite()
+	m.runHelm("upgrade", oldRelease, m.chart, "--reuse-values")
+	m.repairFencedSource()
+}
+
+// testRollbackAfterMove lets the hook fail, because it may not remove the new members. The rollback then applies the old objects.
+func testRollbackAfterMove(t *testing.T) {
+	m := newBitnamiMove(t, bitnamiChart(), withFastReadiness, likeHelm3)
+	m.moveAndWrite()
+	before := m.identities()
+	out, err := m.tryHelm("upgrade", oldRelease, m.chart, "--reuse-values")
+	if err == nil {
+		promise.Broken(t, "the hook has removed the new members:\n%s", out)
+	}
+	assertContains(t, out, "pre-upgrade")
+	assertContains(t, kubectl(t, "-n", m.namespace.name, "logs", "job/"+oldName+"-pre-upgrade"), "removing demo-")
+	m.runHelm("rollback", oldRelease)
+	m.repairFencedSource()
+	if n := m.countRestarted(before); n != 0 {
+		t.Errorf("%d members have restarted", n)
+	}
+}
+
+// testWritableSourceAfterMove forces an upgrade with Helm 4, which starts an empty etcd. The repair must not drop its writes silently.
+func testWritableSourceAfterMove(t *testing.T) {
+	m := newBitnamiMove(t, bitnamiChart(), withFastReadiness, withoutHook, withoutAuth, withoutPersistence)
+	m.moveAndWrite()
+	m.runHelm("upgrade", oldRelease, m.chart, "--reuse-values", "--force-conflicts")
+	m.waitForStatefulSet(oldName, 3)
+	revived := m.login(m.portForward(oldName+"-0", clientPort), nil, m.root)
+	must(t, errorOf(revived.Put(callContext(t), "/app/stray", "")))
+
+	repair := repairCommand(t, m.waitForOldNamesBroken().Message)
+	assertContains(t, m.runFailing(repair...), "accepted writes", "--yes")
+	if got, err := revived.Get(callContext(t), "/app/stray"); err != nil || got.Count != 1 {
+		promise.Broken(t, "the repair has stopped the source without consent: %v, %v", got, err)
+	}
+	t.Log(m.runPlugin(append(repair, "--yes")...))
+	m.assertRepaired()
+}
+
+// repairFencedSource follows the advice for a source that has restarted with its data. That needs no consent.
+func (m *bitnamiMove) repairFencedSource() {
+	m.t.Helper()
+	for i := range 3 {
+		m.waitForRunningPod(fmt.Sprintf("%s-%d", oldName, i))
+	}
+	broken := m.waitForOldNamesBroken()
+	m.assertFenced("the old etcd", m.login(m.portForward(oldName+"-0", clientPort), nil, m.root))
+	cure := advice.Follow(m.t, "cluster/OldNamesBroken", "kubectl quorate import").Reached(broken.Reason, broken.Message)
+	m.t.Log(m.runPlugin(repairCommand(m.t, broken.Message)...))
+	cure.Cured(readyCondition(m.assertRepaired()).Reason)
+}
+
+func (m *bitnamiMove) waitForRunningPod(name string) {
+	m.t.Helper()
+	m.waitForPod(name, "runs", func(p *corev1.Pod) error {
+		if p.Status.Phase != corev1.PodRunning {
+			return fmt.Errorf("it is %s", p.Status.Phase)
+		}
+		return nil
+	})
+}
+
+// findOldNamesBroken returns the cluster's condition with that reason, or nil.
+func (m *bitnamiMove) findOldNamesBroken(ctx context.Context) (*metav1.Condition, error) {
+	o := &v1alpha1.EtcdCluster{}
+	err := testEnv.Get(ctx, m.key(m.name), o)
+	if i := slices.IndexFunc(o.Status.Conditions, func(c metav1.Condition) bool { return c.Reason == string(reason.OldNamesBroken) }); i >= 0 {
+		return &o.Status.Conditions[i], nil
+	}
+	return nil, err
+}
+
+func (m *bitnamiMove) waitForOldNamesBroken() (broken *metav1.Condition) {
+	m.t.Helper()
+	start := time.Now()
+	eventually(m.t, oldNamesDeadline, "the cluster reports its old names", func(ctx context.Context) (err error) {
+		if broken, err = m.findOldNamesBroken(ctx); err == nil && broken == nil {
+			return errors.New("no condition has the reason")
+		}
+		return err
+	})
+	m.t.Logf("after %s, %s is %s: %s", time.Since(start).Round(time.Second), broken.Type, broken.Status, broken.Message)
+	return broken
+}
+
+// assertRepaired checks that the source has stopped, that the old names serve only the cluster, and that the report ends.
+func (m *bitnamiMove) assertRepaired() *v1alpha1.EtcdCluster {
+	m.t.Helper()
+	m.waitForStatefulSet(oldName, 0)
+	m.assertOldNamesServeTarget("repaired")
+	eventually(m.t, oldNamesDeadline, "the report ends", func(ctx context.Context) error {
+		broken, err := m.findOldNamesBroken(ctx)
+		if broken != nil {
+			return errors.New(broken.Message)
+		}
+		return err
+	})
+	return m.waitForReady()
+}
+
+// repairCommand returns the arguments of the plugin's command in a message.
+func repairCommand(t *testing.T, message string) []string {
+	t.Helper()
+	match := regexp.MustCompile("`kubectl quorate (import [^`]+)`").FindStringSubmatch(message)
+	if match == nil {
+		t.Fatalf("the message has no command: %s", message)
+	}
+	return strings.Fields(match[1])
+}
