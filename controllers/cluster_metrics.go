@@ -38,6 +38,9 @@ func (m *clusterMetrics) update(observed *observe.Result, d plan.Decision, s v1a
 		clientGauges(&observed.Observation))
 	gauges.add(metricRolloutQueued, oneIf(d.Reason == reason.RolloutQueued))
 	gauges.add(metricOutdatedMembers, float64(len(status.OutdatedMembers(&observed.Observation))))
+	if old := observed.OldNames; old.StatefulSet != "" {
+		gauges.add(metricOldNamesBroken, oneIf(old.Problem != ""), old.StatefulSet)
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.gauges = gauges

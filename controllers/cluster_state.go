@@ -48,6 +48,9 @@ type clusterState struct {
 	// cache loses it.
 	history state.History
 
+	// oldNames holds the last check of what the cluster has replaced in a move.
+	oldNames observe.OldNames
+
 	// users holds what has been verified of etcd's users. Only EtcdUserReconciler accesses it.
 	users users.Memory
 

@@ -60,8 +60,10 @@ func (r *EtcdClusterReconciler) enterIdle(planned *clusterPlan) (time.Duration, 
 		return 0, false
 	}
 	delay := steadyPollInterval + untilTurn(planned.cluster.UID, idleReconcileInterval, r.Observer.Now().Add(steadyPollInterval))
-	if deadline := r.Observer.NextDeadline(planned.cluster, planned.observed); !deadline.IsZero() {
-		delay = min(delay, max(deadline.Sub(r.Observer.Now()), progressPollInterval))
+	for _, deadline := range []time.Time{r.Observer.NextDeadline(planned.cluster, planned.observed), planned.observed.OldNames.NextCheck} {
+		if !deadline.IsZero() {
+			delay = min(delay, max(deadline.Sub(r.Observer.Now()), progressPollInterval))
+		}
 	}
 	r.Observer.Secrets.ForgetAll(kept.secrets)
 	kept.idle.Store(&idleCluster{baseline, planned.cluster.ResourceVersion})

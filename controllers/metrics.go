@@ -33,6 +33,8 @@ var (
 	metricCertExpiry      = newClusterDesc("certificate_expiry_timestamp_seconds", "Earliest expiry time of the cluster's certificates.")
 	metricExpiringClient  = newClusterDesc("expiring_client_certificate_timestamp_seconds",
 		"Expiry time of a certificate that a client still presents after its renewal. Absent for all other clients.", "user", "address")
+	metricOldNamesBroken = newClusterDesc("old_names_broken",
+		"1 if the condition OldNamesBroken is true. Absent unless the StatefulSet that the cluster has replaced still exists.", "statefulset")
 	metricRotationDeadline = newClusterDesc("ca_rotation_deadline_timestamp_seconds",
 		"Time by which clients must read their Secret again, because the CAs are being rotated. Absent at other times.")
 	metricLastVerifiedBackup = newClusterDesc("last_verified_backup_timestamp_seconds",
@@ -59,7 +61,7 @@ var (
 var collectedMetrics = []*prometheus.Desc{
 	metricReady, metricStalled, metricMembers, metricQuorumMargin, metricDBSize, metricDBUsed, metricQuota, metricVolumeSize, metricVolumeAvailable,
 	metricCertExpiry, metricLastVerifiedBackup, metricBackupHealthy, metricActions, metricObservationAge, metricRolloutQueued, metricOutdatedMembers,
-	metricExpiringClient, metricRotationDeadline, metricClusters, metricOldestObservation, metricBudgetUsage,
+	metricExpiringClient, metricOldNamesBroken, metricRotationDeadline, metricClusters, metricOldestObservation, metricBudgetUsage,
 }
 
 var metricForbiddenLists = prometheus.NewCounterVec(prometheus.CounterOpts{

@@ -30,6 +30,8 @@ func (r *EtcdClusterReconciler) observeAndPlan(ctx context.Context, observer *ob
 	observed, err := observer.WithAssessmentCache(&kept.certificates).Observe(ctx, cluster)
 	if err == nil && !observed.Observation.Deleting && !observed.Observation.IsOwnedByOther(observed.Desired.AssignedOperator) {
 		observed.Backups, err = backups.Observer{Observer: observer}.ObserveHealth(ctx, cluster)
+		kept.oldNames = observer.CheckOldNames(ctx, cluster, observed, kept.oldNames)
+		observed.OldNames = kept.oldNames
 	}
 	if err != nil {
 		return nil, fmt.Errorf("observe: %w", err)

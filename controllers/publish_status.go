@@ -35,7 +35,7 @@ func (r *EtcdClusterReconciler) updateStatus(
 	view := status.View{
 		Generation: cluster.Generation, Desired: observed.Desired, Observation: observed.Observation, Decision: decision, Backups: observed.Backups,
 		Selector:    labels.SelectorFromSet(resource.Selector(cluster.Name)).String(),
-		ServiceName: names.ClientService(cluster.Name),
+		ServiceName: names.ClientService(cluster.Name), OldNamesProblem: observed.OldNames.Problem,
 	}
 	view.Observation.Record.ClusterID = recordedClusterID(cluster, observed)
 	if actionErr != nil {
@@ -110,7 +110,8 @@ func recordedClusterID(cluster *v1alpha1.EtcdCluster, observed *observe.Result) 
 }
 
 // reportConditionChanges emits an Event when the cluster becomes Ready or stops being Ready, for a nearly full
-// database, for an expiring client, for a setting without effect, and for each new reason of Stalled. Any other spec change causes no Warning.
+// database, for an expiring client, for a setting without effect, for broken old names, and for each new reason of Stalled.
+// Any other spec change causes no Warning.
 func (r *EtcdClusterReconciler) reportConditionChanges(cluster *v1alpha1.EtcdCluster, observed *observe.Result, desired v1alpha1.EtcdClusterStatus) {
 	oldConditions := cluster.Status.Conditions
 	ready := meta.FindStatusCondition(desired.Conditions, v1alpha1.ConditionReady)
@@ -125,7 +126,7 @@ func (r *EtcdClusterReconciler) reportConditionChanges(cluster *v1alpha1.EtcdClu
 	if old := meta.FindStatusCondition(oldConditions, ready.Type); ready.Reason == string(reason.DatabaseNearlyFull) && old != nil && old.Reason != ready.Reason {
 		r.reportCondition(cluster, nil, true, ready, "Warn")
 	}
-	for _, warningType := range []string{v1alpha1.ConditionClientCertificateExpiring, v1alpha1.ConditionSettingIneffective} {
+	for _, warningType := range []string{v1alpha1.ConditionClientCertificateExpiring, v1alpha1.ConditionSettingIneffective, v1alpha1.ConditionOldNamesBroken} {
 		if c := meta.FindStatusCondition(desired.Conditions, warningType); c != nil && meta.FindStatusCondition(oldConditions, warningType) == nil {
 			r.reportCondition(cluster, nil, true, c, "Warn")
 		}

@@ -325,6 +325,9 @@ const (
 	// SelectorMatchesNoMember: a spread constraint or an anti-affinity term in spec.podTemplate does not select the members. It replaces no default.
 	// Next: Set its labelSelector to the labels that the message names: docs/install.md#your-own-spread-constraints.
 	SelectorMatchesNoMember Reason = "SelectorMatchesNoMember"
+	// OldNamesBroken: the StatefulSet that this cluster has replaced runs again, or one of its Services no longer leads to this cluster.
+	// Next: Run the command in the message: docs/troubleshooting.md#quorateoldnamesbroken.
+	OldNamesBroken Reason = "OldNamesBroken"
 	// BackupBlocked: a schedule cannot make backups, or an EtcdBackup cannot start.
 	// Next: Fix the cause that the message names: docs/backup.md#when-it-does-not-work.
 	BackupBlocked Reason = "BackupBlocked"

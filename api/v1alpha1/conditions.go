@@ -24,6 +24,8 @@ const (
 	ConditionClientCertificateExpiring = "ClientCertificateExpiring"
 	// ConditionSettingIneffective: True: a setting in the spec does not have its intended effect. It does not affect Ready. Absent otherwise.
 	ConditionSettingIneffective = "SettingIneffective"
+	// ConditionOldNamesBroken: True: after a move, the old StatefulSet runs again, or an old Service leads elsewhere. It does not affect Ready. Absent otherwise.
+	ConditionOldNamesBroken = "OldNamesBroken"
 	// ConditionSecured: True: all clients and members must use TLS, and no vulnerability of this etcd release is known.
 	ConditionSecured = "Secured"
 	// ConditionMembersUpToDate: True: the members run the operator's member image. False does not affect Ready.

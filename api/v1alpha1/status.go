@@ -86,7 +86,7 @@ type EtcdClusterStatus struct {
 
 	// The cluster's conditions: Ready, QuorumAvailable, Progressing, Stalled, BackupHealthy,
 	// CertificatesValid, Secured, MembersUpToDate, AuthReady if `spec.auth.mode` is Enabled or Disabled,
-	// and ClientCertificateExpiring and SettingIneffective while they are true.
+	// and ClientCertificateExpiring, OldNamesBroken and SettingIneffective while they are true.
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=map
 	// +listMapKey=type

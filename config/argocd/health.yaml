@@ -24,6 +24,7 @@ data:
       {health = "Degraded",    type = "Ready",             reason = "QuorumLost"},
       {health = "Degraded",    type = "Ready",             reason = "MembersUnreachable"},
       {health = "Degraded",    type = "QuorumAvailable",   reason = "QuorumLost"},
+      {health = "Degraded",    type = "OldNamesBroken",    status = "True"},
       {health = "Suspended",   type = "Ready",             reason = "Hibernated"},
       {health = "Suspended",   type = "Ready",             reason = "Paused"},
       {health = "Progressing", type = "Ready",             status = "False"},

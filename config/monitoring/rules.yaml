@@ -179,6 +179,15 @@ spec:
         summary: The CAs of etcd cluster {{ $labels.namespace }}/{{ $labels.name }} are being rotated.
         description: Before {{ $value | humanizeTimestamp }}, restart the clients that read their Secret only at startup.
     # What follows is from the members' own metrics. Those of other etcds have no label member.
+    - alert: QuorateOldNamesBroken
+      expr: quorate_cluster_old_names_broken == 1
+      for: 1m
+      labels:
+        severity: critical
+      annotations:
+        runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quorateoldnamesbroken
+        summary: The etcd that cluster {{ $labels.namespace }}/{{ $labels.name }} has replaced runs again, or its Services lead elsewhere.
+        description: Clients may get old data. Run `kubectl quorate import -n {{ $labels.namespace }} {{ $labels.statefulset }} --into {{ $labels.name }}`.
     - alert: QuorateDiskSlow
       expr: histogram_quantile(0.99, sum by (namespace, name, member, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket{member!=""}[5m]))) > 0.5
       for: 10m

@@ -278,6 +278,17 @@ spec:
       for: 5m
       labels:
         severity: warning
+    - alert: QuorateOldNamesBroken
+      annotations:
+        description: Clients may get old data. Run `kubectl quorate import -n {{ $labels.namespace
+          }} {{ $labels.statefulset }} --into {{ $labels.name }}`.
+        runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quorateoldnamesbroken
+        summary: The etcd that cluster {{ $labels.namespace }}/{{ $labels.name }}
+          has replaced runs again, or its Services lead elsewhere.
+      expr: quorate_cluster_old_names_broken == 1
+      for: 1m
+      labels:
+        severity: critical
     - alert: QuorateDiskSlow
       annotations:
         description: One write in a hundred takes {{ $value | humanizeDuration }}

@@ -4717,7 +4717,7 @@ spec:
                 description: |-
                   The cluster's conditions: Ready, QuorumAvailable, Progressing, Stalled, BackupHealthy,
                   CertificatesValid, Secured, MembersUpToDate, AuthReady if `spec.auth.mode` is Enabled or Disabled,
-                  and ClientCertificateExpiring and SettingIneffective while they are true.
+                  and ClientCertificateExpiring, OldNamesBroken and SettingIneffective while they are true.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

@@ -115,6 +115,8 @@ type Result struct {
 	Etcd etcdclient.Changer
 	// Backups is the health of the cluster's backups. The caller gets it from package backups.
 	Backups series.Health
+	// OldNames is the state of what the cluster has replaced in a move. The caller gets it from CheckOldNames.
+	OldNames OldNames
 	// archived is true if a schedule that is not suspended archives the cluster.
 	archived bool
 	// observeStatefulSet is the StatefulSet with the cluster's name, regardless of its owner, or nil.

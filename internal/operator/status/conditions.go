@@ -35,6 +35,15 @@ func buildConditions(v View, previous []metav1.Condition, now metav1.Time) []met
 	return merged
 }
 
+// setWarning adds a true condition with the message, or removes the condition if the message is empty.
+func (v View) setWarning(conds *[]metav1.Condition, conditionType string, cause reason.Reason, message string, now metav1.Time) {
+	if message == "" {
+		meta.RemoveStatusCondition(conds, conditionType)
+		return
+	}
+	SetCondition(conds, metav1.Condition{Type: conditionType, Status: metav1.ConditionTrue, Reason: string(cause), Message: message}, v.Generation, now)
+}
+
 // shouldResetTransitionTime reports whether the reason of QuorumAvailable has changed to QuorumLost or Waking. The
 // transition time is then reset even if the status stays False, because spec.quorumLoss.after and the grace period for
 // waking are measured from it.

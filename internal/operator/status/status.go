@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/backups/series"
@@ -22,6 +23,8 @@ type View struct {
 	Decision    plan.Decision
 	// Backups is the health of the cluster's backups.
 	Backups series.Health
+	// OldNamesProblem is the message of the condition OldNamesBroken, or empty.
+	OldNamesProblem string
 	// Failure is the error of the decision's action. It is zero if the action did not fail.
 	Failure state.Failure
 	// NoProgress is true if the cluster has not advanced for longer than plan.Progress allows.
@@ -68,7 +71,8 @@ func ForCluster(v View, previous []metav1.Condition, now metav1.Time) v1alpha1.E
 	s.HealthyVoters, s.Voters = int32(healthy), int32(voters)
 	s.Quorum = formatQuorum(v)
 	s.Conditions = buildConditions(v, previous, now)
-	setSettingIneffective(&s.Conditions, v, now)
+	v.setWarning(&s.Conditions, v1alpha1.ConditionSettingIneffective, reason.SelectorMatchesNoMember, v.Desired.IneffectiveSelectors, now)
+	v.setWarning(&s.Conditions, v1alpha1.ConditionOldNamesBroken, reason.OldNamesBroken, v.OldNamesProblem, now)
 	if !meta.IsStatusConditionFalse(s.Conditions, v1alpha1.ConditionQuorumAvailable) { // A leader takes a moment to notice that it has lost its quorum.
 		s.Leader = findLeaderName(&v.Observation)
 	}

@@ -49,7 +49,7 @@ type EtcdClusterStatusApplyConfiguration struct {
 	Members []MemberStatusApplyConfiguration `json:"members,omitempty"`
 	// The cluster's conditions: Ready, QuorumAvailable, Progressing, Stalled, BackupHealthy,
 	// CertificatesValid, Secured, MembersUpToDate, AuthReady if `spec.auth.mode` is Enabled or Disabled,
-	// and ClientCertificateExpiring and SettingIneffective while they are true.
+	// and ClientCertificateExpiring, OldNamesBroken and SettingIneffective while they are true.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// The state of etcd's authentication. Not set while `spec.auth.mode` is Unmanaged.
 	Auth *AuthStatusApplyConfiguration `json:"auth,omitempty"`

@@ -31,6 +31,28 @@ func TestNextStepOfIneffectiveSetting(t *testing.T) {
 	}
 }
 
+// TestBrokenOldNamesAreShown verifies that a ready cluster does not look healthy while its old names are broken.
+func TestBrokenOldNamesAreShown(t *testing.T) {
+	c := &v1alpha1.EtcdCluster{}
+	c.Status.ObservedGeneration = 1
+	c.Status.Conditions = []metav1.Condition{
+		{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: "Ready"},
+		{Type: v1alpha1.ConditionQuorumAvailable, Status: metav1.ConditionTrue},
+		{Type: v1alpha1.ConditionOldNamesBroken, Status: metav1.ConditionTrue, Message: "It runs again."},
+	}
+	var out strings.Builder
+	summarize(c).print(&out)
+	printClusterTable(&out, []Summary{summarize(c)}, false)
+	for _, want := range []string{"is Ready, but its old names are broken", "It runs again.", "Run the command", "Ready, OldNamesBroken"} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("%q is missing in:\n%s", want, &out)
+		}
+	}
+	if !summarize(c).hasProblem() {
+		t.Error("a list of problems omits the cluster")
+	}
+}
+
 // TestUnhealthyBackupsAreShown verifies that the headline, the next step and the table report the backups of a ready cluster.
 func TestUnhealthyBackupsAreShown(t *testing.T) {
 	c := &v1alpha1.EtcdCluster{}

@@ -88,13 +88,13 @@ func appendItems[T any](list []any, items []T) []any {
 	return list
 }
 
-// urgency returns a sort key. Within a state, stalled clusters come first, and then those with unhealthy backups.
+// urgency returns a sort key. Within a state, stalled clusters come first, and then those with broken old names or unhealthy backups.
 func (s Summary) urgency() []int {
-	return []int{slices.Index(fleet.States, s.State), slices.Index([]bool{s.Stalled, s.BackupProblem != "", true}, true)}
+	return []int{slices.Index(fleet.States, s.State), slices.Index([]bool{s.Stalled, s.OldNamesProblem != "", s.BackupProblem != "", true}, true)}
 }
 
 func (s Summary) hasProblem() bool {
-	return s.State != fleet.Ready && s.State != fleet.Hibernated || s.BackupProblem != "" || s.AgentProblem != ""
+	return s.State != fleet.Ready && s.State != fleet.Hibernated || s.BackupProblem != "" || s.AgentProblem != "" || s.OldNamesProblem != ""
 }
 
 // printTotals counts the clusters by state, unless the table shows all of them at a glance.

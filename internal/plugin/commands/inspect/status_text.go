@@ -25,6 +25,8 @@ func (s Summary) print(out io.Writer) {
 	switch {
 	case s.Stalled:
 		state = "is stalled: action required"
+	case s.Ready && s.OldNamesProblem != "":
+		state = "is Ready, but its old names are broken"
 	case s.Ready && s.BackupProblem != "":
 		state = "is Ready, but its backups are not healthy"
 	case s.Ready:
@@ -36,6 +38,7 @@ func (s Summary) print(out io.Writer) {
 	output.PrintParagraph(out, "Now", cmp.Or(s.Reason, "Unknown")+": "+s.Message)
 	output.PrintParagraph(out, "Progress", units.WithProgress("", s.Progress))
 	output.PrintParagraph(out, "Restore", s.PendingRestore)
+	output.PrintParagraph(out, "Old names", s.OldNamesProblem)
 	output.PrintParagraph(out, "Next step", s.NextStep)
 	fmt.Fprintln(out)
 	if len(s.Members) > 0 {
@@ -148,6 +151,9 @@ func printClusterTable(out io.Writer, summaries []Summary, showNamespace bool) {
 		reasonCell := s.Reason
 		if s.Stalled {
 			reasonCell += " (stalled)"
+		}
+		if s.OldNamesProblem != "" {
+			reasonCell += ", " + string(reason.OldNamesBroken)
 		}
 		if s.BackupProblem != "" {
 			reasonCell += ", " + s.BackupProblem

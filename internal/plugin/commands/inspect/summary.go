@@ -79,6 +79,8 @@ type Summary struct {
 	BackupProgress map[string]*v1alpha1.Progress `json:"backupProgress,omitempty"`
 	// BackupProblem is the reason of the BackupHealthy condition if that is False.
 	BackupProblem string `json:"backupProblem,omitempty"`
+	// OldNamesProblem is the message of the condition OldNamesBroken.
+	OldNamesProblem string `json:"oldNamesProblem,omitempty"`
 	// Stores lists the stores that the cluster uses. A list of clusters omits it.
 	Stores []BackupSummary `json:"stores,omitempty"`
 
@@ -125,6 +127,7 @@ func summarize(c *v1alpha1.EtcdCluster) Summary {
 		Certificates: etcdcluster.ConditionMessage(c, v1alpha1.ConditionCertificatesValid), Backups: etcdcluster.ConditionMessage(c, v1alpha1.ConditionBackupHealthy),
 		Auth: summarizeAuth(c), State: fleet.StateOf(c), Kind: v1alpha1.KindEtcdCluster, Progress: c.Status.Progress,
 		ExpiringClients: etcdcluster.ConditionMessage(c, v1alpha1.ConditionClientCertificateExpiring),
+		OldNamesProblem: etcdcluster.ConditionMessage(c, v1alpha1.ConditionOldNamesBroken),
 		CompactsHistory: c.Spec.Maintenance.Compaction.Policy != v1alpha1.CompactNever,
 	}
 	if t := c.Status.Timeline; t != nil && t.ID == s.Timeline && len(t.Ancestors) > 0 {
@@ -220,6 +223,8 @@ func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
 // suggestReadyStep returns the next step for a cluster that serves its clients.
 func suggestReadyStep(c *v1alpha1.EtcdCluster, s Summary) string {
 	switch {
+	case s.OldNamesProblem != "":
+		return "Run the command that Old names shows."
 	case meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionAuthReady):
 		return "Authentication does not match spec.auth yet: see Auth."
 	case etcdcluster.IsRotatingCAs(c):
