@@ -187,7 +187,7 @@ spec:
       annotations:
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quorateoldnamesbroken
         summary: The etcd that cluster {{ $labels.namespace }}/{{ $labels.name }} has replaced runs again, or its Services lead elsewhere.
-        description: Clients may get old data, or no answer. Run `kubectl quorate import -n {{ $labels.namespace }} {{ $labels.statefulset }} --into {{ $labels.name }}`.
+        description: Clients may get old data. Run `kubectl quorate import -n {{ $labels.namespace }} {{ $labels.statefulset }} --into {{ $labels.name }}`.
     - alert: QuorateDiskSlow
       expr: histogram_quantile(0.99, sum by (namespace, name, member, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket{member!=""}[5m]))) > 0.5
       for: 10m

@@ -280,9 +280,8 @@ spec:
         severity: warning
     - alert: QuorateOldNamesBroken
       annotations:
-        description: Clients may get old data, or no answer. Run `kubectl quorate
-          import -n {{ $labels.namespace }} {{ $labels.statefulset }} --into {{ $labels.name
-          }}`.
+        description: Clients may get old data. Run `kubectl quorate import -n {{ $labels.namespace
+          }} {{ $labels.statefulset }} --into {{ $labels.name }}`.
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quorateoldnamesbroken
         summary: The etcd that cluster {{ $labels.namespace }}/{{ $labels.name }}
           has replaced runs again, or its Services lead elsewhere.
