@@ -39,6 +39,8 @@ type OldNames struct {
 	// NextCheck is zero if there is nothing to check until the annotation changes.
 	NextCheck  time.Time
 	annotation string
+	// hadPods is true if the StatefulSet counted pods at the last check.
+	hadPods bool
 }
 
 // CheckOldNames returns last until the next check is due. A failed read changes nothing in what the status reports.
@@ -61,15 +63,20 @@ func (o *Observer) CheckOldNames(ctx context.Context, c *v1alpha1.EtcdCluster, r
 	if err == nil && (!found || set.UID != record.UID) { // A UID never returns.
 		return OldNames{annotation: annotation}
 	}
+	// The status of a StatefulSet still counts the pods that the move has just stopped, so only pods that stay are a fault.
+	reported, hasPods := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionOldNamesBroken), set.Status.Replicas > 0
 	var faults []string
 	if err == nil {
-		faults, err = o.describeOldNameFaults(ctx, c, set, record.Services)
+		runs := ptr.Deref(set.Spec.Replicas, 1) > 0 || hasPods && (last.hadPods || reported != nil)
+		if faults, err = o.describeServiceFaults(ctx, c, record.Services); runs {
+			faults = slices.Insert(faults, 0, fmt.Sprintf("The old StatefulSet %q runs again.", set.Name))
+		}
 	}
 	if err != nil {
 		log.FromContext(ctx).Error(err, "check the old names of a moved cluster")
 	}
-	checked := OldNames{StatefulSet: record.StatefulSet, NextCheck: o.Now().Add(oldNamesInterval), annotation: annotation}
-	if reported := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionOldNamesBroken); err != nil && reported != nil {
+	checked := OldNames{StatefulSet: record.StatefulSet, NextCheck: o.Now().Add(oldNamesInterval), annotation: annotation, hadPods: hasPods}
+	if err != nil && reported != nil {
 		checked.Problem = reported.Message
 	} else if len(faults) > 0 {
 		checked.Problem = fmt.Sprintf("%s Clients of the old etcd's names may get old data, or no answer. Run `kubectl quorate import -n %s %s --into %s`.",
@@ -78,13 +85,8 @@ func (o *Observer) CheckOldNames(ctx context.Context, c *v1alpha1.EtcdCluster, r
 	return checked
 }
 
-// describeOldNameFaults returns one sentence for each fault that it has found, even with an error.
-func (o *Observer) describeOldNameFaults(
-	ctx context.Context, c *v1alpha1.EtcdCluster, set *appsv1.StatefulSet, services []corev1.Service,
-) (faults []string, firstErr error) {
-	if ptr.Deref(set.Spec.Replicas, 1) > 0 || set.Status.Replicas > 0 {
-		faults = append(faults, fmt.Sprintf("The old StatefulSet %q runs again.", set.Name))
-	}
+// describeServiceFaults returns one sentence for each fault that it has found, even with an error.
+func (o *Observer) describeServiceFaults(ctx context.Context, c *v1alpha1.EtcdCluster, services []corev1.Service) (faults []string, firstErr error) {
 	for _, want := range services[:min(len(services), maxOldServices)] {
 		if len(validation.IsDNS1123Label(want.Name)) > 0 {
 			continue

@@ -82,7 +82,7 @@ func TestOldNameFaults(t *testing.T) {
 	}{
 		"complete move":       {func(*movedCluster) {}, ""},
 		"scaled up":           {func(m *movedCluster) { *m.set.Spec.Replicas = 3 }, runs},
-		"a pod is left":       {func(m *movedCluster) { m.set.Status.Replicas = 1 }, runs},
+		"a pod is left":       {func(m *movedCluster) { m.set.Status.Replicas, m.reported = 1, "earlier" }, runs},
 		"old selector":        {func(m *movedCluster) { m.service.Spec.Selector = oldPods }, service},
 		"selector is back":    {func(m *movedCluster) { m.headless.Spec.Selector = oldPods }, headless},
 		"slice deleted":       {func(m *movedCluster) { m.slice.Name = "" }, headless},
@@ -94,7 +94,7 @@ func TestOldNameFaults(t *testing.T) {
 		"repaired":            {func(m *movedCluster) { m.reported = "earlier" }, ""},
 
 		"a failed read is no fault":      {func(m *movedCluster) { m.forbidden = []string{"EndpointSlice"} }, ""},
-		"a failed read hides no fault":   {func(m *movedCluster) { m.forbidden, m.set.Status.Replicas = []string{"Service"}, 1 }, runs},
+		"a failed read hides no fault":   {func(m *movedCluster) { m.forbidden, *m.set.Spec.Replicas = []string{"Service"}, 1 }, runs},
 		"StatefulSet unread, fault kept": {func(m *movedCluster) { m.forbidden, m.reported = []string{"StatefulSet"}, "earlier" }, "earlier"},
 		"Service unread, fault kept":     {func(m *movedCluster) { m.forbidden, m.reported = []string{"Service"}, "earlier" }, "earlier"},
 	} {
@@ -103,6 +103,16 @@ func TestOldNameFaults(t *testing.T) {
 		if got := m.check(t, 0, OldNames{}).Problem; !strings.Contains(got, test.want) || (got == "") != (test.want == "") {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}
+	}
+}
+
+// TestStoppedOldPods verifies that the pods that a move has just stopped are no fault, unless they stay until the next check.
+func TestStoppedOldPods(t *testing.T) {
+	m := newMovedCluster()
+	m.set.Status.Replicas = 3
+	first := m.check(t, 0, OldNames{})
+	if second := m.check(t, oldNamesInterval, first); first.Problem != "" || !strings.Contains(second.Problem, "runs again") {
+		t.Errorf("got %q, and then %q", first.Problem, second.Problem)
 	}
 }
 
