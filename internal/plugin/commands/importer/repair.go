@@ -137,8 +137,8 @@ func (m *move) describeStop(source sourceState, fence etcd.Fence, copied int64) 
 		text = fmt.Sprintf("%s does not answer (%v), so it is unknown whether it has accepted writes that %s lacks.", m.old.name, source.err, m.manifest.Name)
 	case source.revision == 1:
 		text = m.old.name + " has started without its data. It has accepted no write yet, but would."
-	case source.revision == copied:
-		text = m.old.name + " no longer refuses writes. It has the revision of the move so far."
+	case source.revision == copied: // An etcd that has started empty can reach the same revision with other writes.
+		text = fmt.Sprintf("%s no longer refuses writes, and may have accepted writes that %s lacks.", m.old.name, m.manifest.Name)
 	}
 	text += "\nIt will be stopped, and its writes are not copied. If you need them, answer no, and save them with `etcdctl snapshot save`."
 	if w := m.workload; w != nil && w.findRestartObstacle() != "" {
