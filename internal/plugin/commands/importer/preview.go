@@ -167,7 +167,7 @@ func (m *move) printLastSteps(ctx context.Context, outcome string) error {
 		return err
 	}
 	steps := []string{fmt.Sprintf("Give %s a store and a schedule, unless it has them: %s", c.Name, output.DocsURL("backup.md")),
-		fmt.Sprintf("Commit its manifest to Git%s, or let Helm adopt it: %s", describeAddedFields(c.Spec), output.DocsURL(guide+"#after-the-move"))}
+		fmt.Sprintf("Commit its manifest to Git%s, or let Helm adopt it: %s", describeAddedFields(c.Spec), output.DocsURL("after-move.md"))}
 	if m.options.file != "" {
 		steps[0] = "Apply the other objects of your file, such as a store and a schedule. Only its EtcdCluster was created."
 	}
@@ -179,7 +179,7 @@ func (m *move) printLastSteps(ctx context.Context, outcome string) error {
 		steps = append(steps, fmt.Sprintf("Once the new cluster has a backup, delete the EtcdCluster %s, its schedules and its PVCs.", m.old.name))
 	default:
 		steps = append(steps, fmt.Sprintf("Once the new cluster has a backup, remove %s and its PVCs. Do not run `helm upgrade` or resume GitOps before "+
-			"you have read the order of steps: %s", m.old.name, output.DocsURL(guide+"#after-the-move")))
+			"you have read the order of steps: %s", m.old.name, output.DocsURL("after-move.md")))
 		if len(old.Services) == 0 {
 			steps = append([]string{"Lead the applications to " + m.describeAddress(c) + "."}, steps...)
 		} else {
