@@ -3,16 +3,14 @@
 package e2e
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/reason"
@@ -20,9 +18,6 @@ import (
 	"github.com/quorate/quorate/test/advice"
 	"github.com/quorate/quorate/test/promise"
 )
-
-// oldNamesDeadline is the time within which docs/after-move.md promises a report.
-const oldNamesDeadline = 5 * time.Minute
 
 // TestMoveSurvivesRedeployment deploys the old release again after a move. The cluster reports that, and the command in its message repairs it.
 func TestMoveSurvivesRedeployment(t *testing.T) {
@@ -40,7 +35,7 @@ func TestMoveSurvivesRedeployment(t *testing.T) {
 // testUpgradeAfterMove upgrades a release like that in Milvus, which has no hook and no authentication.
 func testUpgradeAfterMove(t *testing.T) {
 	m := newBitnamiMove(t, bitnamiChart(), withFastReadiness, withoutHook, withoutAuth, likeHelm3)
-	m.moveAndWrite()
+	m.moveAndAssertNoReport()
 	m.runHelm("upgrade", oldRelease, m.chart, "--reuse-values")
 	m.repairFencedSource()
 }
@@ -48,7 +43,7 @@ func testUpgradeAfterMove(t *testing.T) {
 // testRollbackAfterMove lets the hook fail, because it may not remove the new members. The rollback then applies the old objects.
 func testRollbackAfterMove(t *testing.T) {
 	m := newBitnamiMove(t, bitnamiChart(), withFastReadiness, likeHelm3)
-	m.moveAndWrite()
+	m.moveAndAssertNoReport()
 	before := m.identities()
 	out, err := m.tryHelm("upgrade", oldRelease, m.chart, "--reuse-values")
 	if err == nil {
@@ -66,7 +61,7 @@ func testRollbackAfterMove(t *testing.T) {
 // testWritableSourceAfterMove forces an upgrade with Helm 4, which starts an empty etcd. The repair must not drop its writes silently.
 func testWritableSourceAfterMove(t *testing.T) {
 	m := newBitnamiMove(t, bitnamiChart(), withFastReadiness, withoutHook, withoutAuth, withoutPersistence)
-	m.moveAndWrite()
+	m.moveAndAssertNoReport()
 	m.runHelm("upgrade", oldRelease, m.chart, "--reuse-values", "--force-conflicts")
 	m.waitForStatefulSet(oldName, 3)
 	revived := m.login(m.portForward(oldName+"-0", clientPort), nil, m.root)
@@ -79,6 +74,14 @@ func testWritableSourceAfterMove(t *testing.T) {
 	}
 	t.Log(m.runPlugin(append(repair, "--yes")...))
 	m.assertRepaired()
+}
+
+func (m *bitnamiMove) moveAndAssertNoReport() {
+	m.t.Helper()
+	m.moveAndWrite()
+	if broken := findOldNamesBroken(m.object()); broken != nil {
+		m.t.Fatalf("right after the move, the cluster reports: %s", broken.Message)
+	}
 }
 
 // repairFencedSource follows the advice for a source that has restarted with its data. That needs no consent.
@@ -104,27 +107,15 @@ func (m *bitnamiMove) waitForRunningPod(name string) {
 	})
 }
 
-// findOldNamesBroken returns the cluster's condition with that reason, or nil.
-func (m *bitnamiMove) findOldNamesBroken(ctx context.Context) (*metav1.Condition, error) {
-	o := &v1alpha1.EtcdCluster{}
-	err := testEnv.Get(ctx, m.key(m.name), o)
-	if i := slices.IndexFunc(o.Status.Conditions, func(c metav1.Condition) bool { return c.Reason == string(reason.OldNamesBroken) }); i >= 0 {
-		return &o.Status.Conditions[i], nil
-	}
-	return nil, err
+func findOldNamesBroken(o *v1alpha1.EtcdCluster) *metav1.Condition {
+	return meta.FindStatusCondition(o.Status.Conditions, v1alpha1.ConditionOldNamesBroken)
 }
 
-func (m *bitnamiMove) waitForOldNamesBroken() (broken *metav1.Condition) {
+// waitForOldNamesBroken waits for a report of the StatefulSet and both Services. The timeout is below the five minutes of docs/after-move.md.
+func (m *bitnamiMove) waitForOldNamesBroken() *metav1.Condition {
 	m.t.Helper()
-	start := time.Now()
-	eventually(m.t, oldNamesDeadline, "the cluster reports its old names", func(ctx context.Context) (err error) {
-		if broken, err = m.findOldNamesBroken(ctx); err == nil && broken == nil {
-			return errors.New("no condition has the reason")
-		}
-		return err
-	})
-	m.t.Logf("after %s, %s is %s: %s", time.Since(start).Round(time.Second), broken.Type, broken.Status, broken.Message)
-	return broken
+	return findOldNamesBroken(m.waitForCondition(v1alpha1.ConditionOldNamesBroken, metav1.ConditionTrue, string(reason.OldNamesBroken),
+		fmt.Sprintf("StatefulSet %q", oldName), fmt.Sprintf("Service %q", oldName), fmt.Sprintf("Service %q", oldHeadless)))
 }
 
 // assertRepaired checks that the source has stopped, that the old names serve only the cluster, and that the report ends.
@@ -132,12 +123,11 @@ func (m *bitnamiMove) assertRepaired() *v1alpha1.EtcdCluster {
 	m.t.Helper()
 	m.waitForStatefulSet(oldName, 0)
 	m.assertOldNamesServeTarget("repaired")
-	eventually(m.t, oldNamesDeadline, "the report ends", func(ctx context.Context) error {
-		broken, err := m.findOldNamesBroken(ctx)
-		if broken != nil {
-			return errors.New(broken.Message)
+	m.waitFor("no longer reports its old names", func(o *v1alpha1.EtcdCluster) error {
+		if findOldNamesBroken(o) != nil {
+			return errors.New("it has the condition")
 		}
-		return err
+		return nil
 	})
 	return m.waitForReady()
 }
