@@ -117,7 +117,7 @@ func TestExternalLostConnection(t *testing.T) {
 	plugintest.RequireExitCode(t, f.run(importExternal), exit.Failed, "may still refuse writes", undoExternal)
 	get[corev1.PersistentVolumeClaim](f, "data-demo-0")
 	plugintest.RequireExitCode(t, f.run("--external old --undo --yes --image any"), exit.Failed, "no Job can start", "--image any -f FILE")
-	f.onWrite = nil
+	f.onWrite, f.onStatus = nil, nil
 	f.must(f.run(importExternal + " --undo"))
 	f.requireRestored()
 }

@@ -346,6 +346,7 @@ func (f *fixture) advanceMove(c *v1alpha1.EtcdCluster) *v1alpha1.MoveStatus {
 		if c.Annotations[v1alpha1.AnnotationSourceStopped] == fmt.Sprintf("%s/%d", cmp.Or(status.Fence, fence.String()), status.Revision) {
 			status.Phase, f.wasOpened = v1alpha1.MoveOpen, true
 			f.requireSourceStopped(c)
+			c.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, "Ready", "")}
 		}
 		return status
 	case !f.find(c.Spec.Bootstrap.From.SecretName, &corev1.Secret{}):

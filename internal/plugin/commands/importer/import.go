@@ -10,6 +10,7 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
@@ -430,6 +431,9 @@ func (m *move) waitForPhase(ctx context.Context, phase v1alpha1.MovePhase, timeo
 		progress, status := "", m.status()
 		if phase == v1alpha1.MoveRehearsed && m.record.isFenced() || phase == v1alpha1.MoveFenced && (isOpening(m.target) || m.record.Canceled) {
 			return "", true, nil // Another command is ahead, so the phase may not come again.
+		}
+		if phase == v1alpha1.MoveOpen && status.Phase == "" && m.hasRecreatedTarget() { // Without spec.bootstrap.from, the last phase is not reported.
+			return "", meta.IsStatusConditionTrue(m.target.Status.Conditions, v1alpha1.ConditionReady), nil
 		}
 		switch status.Phase {
 		case phase:

@@ -40,6 +40,8 @@ type record struct {
 	Source    string         `json:"source"`
 	ClusterID etcd.ClusterID `json:"clusterID"`
 	Fence     etcd.Fence     `json:"fence,omitempty"`
+	// RecreatedAs is the UID of a target that was created on the volumes of the first one, whose fence it has.
+	RecreatedAs types.UID `json:"recreatedAs,omitempty"`
 	// Bootstrap and WhenDeleted are those of the user's manifest. The target gets them once it is open.
 	Bootstrap   *v1alpha1.Bootstrap      `json:"bootstrap,omitempty"`
 	WhenDeleted v1alpha1.RetentionPolicy `json:"whenDeleted,omitempty"`
@@ -121,9 +123,11 @@ func (m *move) readRecord(c *v1alpha1.EtcdCluster) record {
 		return r.Fence != 0 && c.Status.Move != nil && c.Status.Move.Fence == r.Fence.String()
 	}
 	if fromClaim := m.recordFromClaim(); r.Source == "" && !isOpening(c) && hasFence(fromClaim) {
-		return fromClaim
+		r = fromClaim
 	}
-	if !hasFence(r) {
+	if hasFence(r) && r.Fence != fenceOf(c) {
+		r.RecreatedAs = c.UID
+	} else if r.RecreatedAs != c.UID {
 		r.Fence = fenceOf(c)
 	}
 	return r
