@@ -76,7 +76,7 @@ func (m *move) run(ctx context.Context) error {
 	switch c := m.ownClaim(); {
 	case m.options.printOldNames:
 		return m.printOldNames(ctx)
-	case m.record.Source == "" && m.recordFromClaim().Source != "": // A cluster has the name of the deleted target.
+	case m.record.Source == "" && m.hasUnopenedClaim(): // A cluster has the name of the deleted target.
 		return exit.Errorf(exit.Stalled, "EtcdCluster %s does not serve the copy of %s, so nothing was done. If it is starting on the kept volumes, "+
 			"wait, and repeat the command. Otherwise delete it: %s", m.manifest.Name, m.old.name, output.DocsURL(guide+"#start-on-the-kept-volumes"))
 	case m.options.undo:

@@ -109,11 +109,16 @@ func (m *move) ownClaim() claim {
 
 // recordFromClaim replaces the record of a deleted target. It is zero unless the source has a claim for the name in the manifest.
 func (m *move) recordFromClaim() record {
-	if m.workload == nil || m.workload.claim.Open || !m.workload.claim.isFor(m.sess, m.manifest.Name) {
+	if m.workload == nil || !m.workload.claim.isFor(m.sess, m.manifest.Name) {
 		return record{}
 	}
 	c := m.workload.claim
 	return record{Source: m.old.name, Fence: c.Fence, FencedAt: time.Now(), Auth: c.Auth, Revision: c.Revision}
+}
+
+// hasUnopenedClaim reports whether the source has a claim for the name in the manifest, whose target has accepted no write.
+func (m *move) hasUnopenedClaim() bool {
+	return m.recordFromClaim().Source != "" && !m.workload.claim.Open
 }
 
 // readRecord also recognizes a cluster that was created on the volumes of a deleted target, by the fence in its data.
@@ -190,7 +195,7 @@ func (m *move) loadRecord(ctx context.Context) error {
 	secret, err := m.getSecret(ctx)
 	if r := readAnnotation[record](secret, annotationRecord); r.Source == m.old.name {
 		m.record, m.old.identity.ClusterID = r, r.ClusterID
-	} else if !slices.ContainsFunc(clusters.Items, func(c v1alpha1.EtcdCluster) bool { return c.Name == m.manifest.Name }) {
+	} else if m.hasUnopenedClaim() && !slices.ContainsFunc(clusters.Items, func(c v1alpha1.EtcdCluster) bool { return c.Name == m.manifest.Name }) {
 		m.record = m.recordFromClaim()
 	}
 	return err

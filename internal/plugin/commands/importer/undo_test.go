@@ -209,6 +209,21 @@ func TestSourceReturnsEmpty(t *testing.T) {
 	}
 }
 
+// TestRecreatedTargetOfStoppedSource verifies that a cluster on the kept volumes opens if no undo has started the source again.
+func TestRecreatedTargetOfStoppedSource(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, "a")
+	f.runUntilStopped(importStatefulSet)
+	target, recreated := get[v1alpha1.EtcdCluster](f, "demo"), &v1alpha1.EtcdCluster{ObjectMeta: named("demo")}
+	f.must(f.api.Delete(t.Context(), target))
+	f.create(recreated)
+	recreated.Status = target.Status
+	f.must(f.api.Status().Update(t.Context(), recreated))
+	f.must(f.run(importStatefulSet))
+	f.requireOpen()
+	f.requireRedirected()
+}
+
 // TestUndoWaitsForReadiness verifies that the Service keeps the old pods until one is ready, and that the undo is not done before.
 func TestUndoWaitsForReadiness(t *testing.T) {
 	t.Parallel()
