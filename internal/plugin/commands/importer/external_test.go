@@ -77,7 +77,7 @@ func TestExternalPrompt(t *testing.T) {
 	silence, _ := io.Pipe()
 	defer silence.Close()
 	plugintest.RequireExitCode(t, f.runWithInput(args, &answer{f.disarm, silence}), exit.Failed, "are not blocked", "The move is canceled",
-		"kubectl delete pvc -n prod -l etcd.quorate.dev/cluster=demo")
+		"pvc -l etcd.quorate.dev/cluster=demo")
 	f.requireWritable(true)
 	f.must(f.api.Delete(t.Context(), get[corev1.PersistentVolumeClaim](f, "data-demo-0")))
 	f.must(f.runWithInput(args, io.MultiReader(strings.NewReader("stopped\n"), &answer{f.members[0].Close, strings.NewReader("stopped\n")})))

@@ -394,7 +394,9 @@ func (m *move) finish(ctx context.Context) (isLast bool, _ error) {
 	if err := m.waitForPhase(ctx, v1alpha1.MoveOpen, m.options.timeout, "The operator continues to open "+m.target.Name); err != nil {
 		return false, err
 	}
-	fmt.Fprintf(m.sess.Out, "Writes paused for %s\n", time.Since(m.record.FencedAt).Round(10*time.Millisecond))
+	if !m.hasRecreatedTarget() { // The time of the fence was deleted with the first target.
+		fmt.Fprintf(m.sess.Out, "Writes paused for %s\n", time.Since(m.record.FencedAt).Round(10*time.Millisecond))
+	}
 	if w := m.workload; w != nil {
 		if err := w.updateClaim(ctx, "", func(c *claim) error { c.Open = true; return nil }); err != nil {
 			return false, err

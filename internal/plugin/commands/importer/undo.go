@@ -210,7 +210,7 @@ func (m *move) rollBack(ctx context.Context) (outcome string, _ error) {
 	case err != nil || !m.record.Canceled:
 	case m.record.KeepsVolumes:
 		outcome += fmt.Sprintf(". It no longer had the fence of the move, so the volumes of %[1]s stay. If %[2]s has all your data, delete them: "+
-			"kubectl delete pvc -n %[3]s -l %[4]s=%[1]s", m.manifest.Name, m.old.name, m.sess.Namespace, v1alpha1.LabelCluster)
+			"kubectl delete pvc -l %[3]s=%[1]s", m.manifest.Name, m.old.name, v1alpha1.LabelCluster)
 		err = m.deleteSecret(ctx)
 	default:
 		outcome += fmt.Sprintf(", and EtcdCluster %s is deleted", m.manifest.Name)
