@@ -64,7 +64,7 @@ func TestMoveFromBitnami(t *testing.T) {
 }
 
 // TestMoveFromSubchart follows the steps for a subchart in docs/after-move.md. The application keeps its connections and its lock.
-// The printed manifest then changes nothing that matters, as when a GitOps tool applies it.
+// The printed manifest then changes nothing that matters, as when a GitOps tool applies it. The repair needs no StatefulSet.
 func TestMoveFromSubchart(t *testing.T) {
 	t.Parallel()
 	m := newBitnamiMove(t, writeParentChart(t), strings.ReplaceAll(withFastReadiness, "readinessProbe", "etcd.readinessProbe"))
@@ -83,6 +83,10 @@ func TestMoveFromSubchart(t *testing.T) {
 	page.runIn(dir, page.findBlock(">old-names.yaml")+"kubectl apply -f old-names.yaml")
 	m.assertOldNamesServeTarget("applied")
 	app.verifyWithLock()
+
+	updateObject(m.namespace, oldName, &corev1.Service{}, func(s *corev1.Service) { s.Spec.Selector["app.kubernetes.io/instance"] = oldRelease })
+	m.runPlugin(m.command()...)
+	m.assertOldNamesServeTarget("repaired")
 }
 
 // assertUsersAndRevisionsMoved checks appUser's password and permissions, and swaps a key that the source wrote at the revision.

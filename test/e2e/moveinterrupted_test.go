@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -116,6 +117,9 @@ func (m *interruptedMove) testCancel() {
 	if m.t.Logf("%s", out); err == nil {
 		promise.Broken(m.t, "the move has continued, although the source has accepted writes after the copy")
 	}
+	m.assertPVCsKept(m.pvcName(0)) // Without its fence, the source cannot show that it has all data of the copy.
+	_, deletion, _ := strings.Cut(string(out), "delete them: kubectl ")
+	runCommand(m.t, testEnv.toolPath("kubectl"), strings.Fields(deletion)...)
 	m.assertUndone()
 	m.app.verifyWithLock()
 }
