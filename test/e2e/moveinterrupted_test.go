@@ -6,10 +6,10 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
-	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -117,6 +117,9 @@ func (m *interruptedMove) testCancel() {
 	if m.t.Logf("%s", out); err == nil {
 		promise.Broken(m.t, "the move has continued, although the source has accepted writes after the copy")
 	}
+	m.assertPVCsKept(m.pvcName(0)) // Without its fence, the source cannot show that it has all data of the copy.
+	_, deletion, _ := strings.Cut(string(out), "delete them: kubectl ")
+	runCommand(m.t, testEnv.toolPath("kubectl"), strings.Fields(deletion)...)
 	m.assertUndone()
 	m.app.verifyWithLock()
 }
@@ -135,13 +138,8 @@ func (m *interruptedMove) testUndo() {
 	m.runPlugin(m.command("--undo")...)
 	m.assertUndone()
 
-	m.killPluginWhen("the source is stopping", func(context.Context) error { // etcd waits for the application's watch until it is killed
-		set := &appsv1.StatefulSet{}
-		if m.read("old", set); *set.Spec.Replicas > 0 {
-			return errors.New("it is not scaled to zero")
-		}
-		return nil
-	}, m.command()...)
+	// etcd waits for the application's watch until it is killed.
+	m.killPluginWhen("the source is stopping", checkScaledToZero(m.key("old")), m.command()...)
 	m.waitForStatefulSet("old", 0)
 	m.assertFenced("the target", m.login(m.portForward(m.memberName(0), clientPort), nil, rootUser))
 	m.t.Log(m.runPlugin(m.command("--undo")...))
