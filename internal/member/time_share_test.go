@@ -99,7 +99,8 @@ func testDeletionsWithoutRead(t *testing.T, m *sharedMember) {
 	m.succeed(m.root.RoleGrantPermission(m.ctx, "writer", "/writer/", "/writer0", clientv3.PermissionType(clientv3.PermWrite)))
 	m.succeed(m.root.Revoke(m.ctx, clientv3.LeaseID(m.newLeaseWithKeys("/writer/", 30_000))))
 	m.requireRefused("permission denied", m.do(writer, clientv3.OpGet("/writer/k")))
-	m.requireOvertaken(writer, "writer", txnOf(repeated(8, clientv3.OpDelete("/writer/", clientv3.WithPrefix()))...), m.do(m.green, clientv3.OpPut("/green/k", "v")))
+	deletions := txnOf(repeated(8, clientv3.OpDelete("/writer/", clientv3.WithPrefix()))...)
+	m.requireOvertaken(writer, "writer", deletions, m.do(m.green, clientv3.OpPut("/green/k", "v")))
 	if m.readBlockingSeconds("writer") == 0 {
 		t.Error("the deletions are free")
 	}

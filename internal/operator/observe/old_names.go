@@ -56,6 +56,11 @@ func (o *Observer) CheckOldNames(ctx context.Context, c *v1alpha1.EtcdCluster, r
 	if !ok || len(validation.IsDNS1123Subdomain(record.StatefulSet)) > 0 {
 		return OldNames{annotation: annotation}
 	}
+	return o.readOldNames(ctx, c, record, last)
+}
+
+func (o *Observer) readOldNames(ctx context.Context, c *v1alpha1.EtcdCluster, record oldnames.Record, last OldNames) OldNames {
+	annotation := c.Annotations[v1alpha1.AnnotationMovedFrom]
 	ctx, cancel := context.WithTimeout(ctx, oldNamesTimeout)
 	defer cancel()
 	set := &appsv1.StatefulSet{}

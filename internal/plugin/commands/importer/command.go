@@ -81,7 +81,7 @@ username and password. You redirect the applications and stop that etcd when the
 	flags.BoolVar(&o.prepare, "prepare", false, "stop after the rehearsal; the old etcd is not changed")
 	flags.BoolVar(&o.undo, "undo", false, "delete the new cluster unless it has accepted writes, and return to the old etcd")
 	flags.BoolVar(&o.sourceStopped, "source-stopped", false, "with --external: confirm that you have stopped every member of the old etcd")
-	flags.BoolVar(&o.printOldNames, "print-old-names", false, "after a move: only print a manifest with the Services of the old etcd, which lead to the new cluster")
+	flags.BoolVar(&o.printOldNames, "print-old-names", false, "after a move: only print a manifest with the redirected Services of the old etcd")
 	flags.DurationVar(&o.pauseLimit, "pause-limit", 0, "cancel if the last copy takes longer; by default three times the expected pause, at least 2m")
 	flags.DurationVar(&o.timeout, "timeout", 0, "how long to wait for each other step, such as 5m; 0 means no limit")
 	flags.StringVar(&o.image, "image", "", "with --external: image of the pod that connects to the old etcd; by default the operator's backup image")

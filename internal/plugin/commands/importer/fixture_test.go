@@ -512,7 +512,8 @@ func (f *fixture) requireNoTarget() {
 func (f *fixture) requireOpen() *v1alpha1.EtcdCluster {
 	f.Helper()
 	c := get[v1alpha1.EtcdCluster](f, "demo")
-	if delete(c.Annotations, v1alpha1.AnnotationMovedFrom); !f.wasOpened || len(c.Annotations) > 0 || c.Spec.Bootstrap != nil && c.Spec.Bootstrap.From != nil || f.find("demo-import", &corev1.Secret{}) {
+	delete(c.Annotations, v1alpha1.AnnotationMovedFrom)
+	if !f.wasOpened || len(c.Annotations) > 0 || c.Spec.Bootstrap != nil && c.Spec.Bootstrap.From != nil || f.find("demo-import", &corev1.Secret{}) {
 		f.Errorf("the move is not complete: opened %t, annotations %v, bootstrap %+v", f.wasOpened, c.Annotations, c.Spec.Bootstrap)
 	}
 	return c

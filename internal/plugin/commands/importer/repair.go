@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/oldnames"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/plugin/session"
 )
 
 // loadOldNames reads what a completed move has left on its target. The command in the operator's advice has no credentials, so they come from there.
@@ -49,7 +50,8 @@ func (m *move) printOldNames(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		manifest += formatObject(discoveryv1.SchemeGroupVersion.String(), "EndpointSlice", metav1.ObjectMeta{Namespace: s.Namespace, Name: slice.Name, Labels: slice.Labels},
+		metadata := metav1.ObjectMeta{Namespace: s.Namespace, Name: slice.Name, Labels: slice.Labels}
+		manifest += formatObject(discoveryv1.SchemeGroupVersion.String(), "EndpointSlice", metadata,
 			map[string]any{"addressType": slice.AddressType, "ports": slice.Ports, "endpoints": slice.Endpoints})
 	}
 	fmt.Fprint(m.sess.Out, manifest)
@@ -93,38 +95,42 @@ func (m *move) repair(ctx context.Context) error {
 	}
 	_, err := m.getMovedCluster(ctx) // The user may have taken long to answer.
 	if err == nil && w != nil {
-		err = w.updateClaim(ctx, "", func(c *claim) error {
-			if !wasRunning && !w.isStopped() || c.Fence == old.Fence && !c.Open {
-				return exit.Errorf(exit.Failed, "%s has changed meanwhile, so nothing was done. Repeat the command", m.old.name)
-			} else if c.Fence == 0 { // A tool has replaced the whole object.
-				*c = m.newClaim()
-				c.Replicas, c.Open = int32(len(old.Pods)), true
-			} else if c.Fence != old.Fence {
-				return m.explainClaim()
-			}
-			return nil
-		})
+		err = m.renewClaim(ctx, wasRunning)
 	}
 	if err != nil {
 		return err
 	}
 	err = m.poll(ctx, m.options.timeout, "Pods of "+m.old.name+" still exist", func(ctx context.Context) (progress string, done bool, err error) {
 		if done = true; w != nil {
-			progress = "Stopping " + m.old.name + "."
-			done, err = w.stop(ctx, m.record)
+			if done, err = w.stop(ctx, m.record); !done {
+				progress = "Stopping " + m.old.name + "."
+			}
 		}
 		if err == nil { // also after the last pod, which a controller may have listed again
 			err = m.redirectServices(ctx, old)
 		}
-		if done = done && err == nil; done {
-			progress = ""
-		}
-		return progress, done, err
+		return progress, done && err == nil, err
 	})
 	if err != nil {
 		return err
 	}
 	return m.printLastSteps(ctx, ", and does not run. Those of its Services that exist lead there")
+}
+
+// renewClaim fails if the source is no longer what the repair has asked about.
+func (m *move) renewClaim(ctx context.Context, wasRunning bool) error {
+	return m.workload.updateClaim(ctx, "", func(c *claim) error {
+		switch {
+		case !wasRunning && !m.workload.isStopped(), c.Fence == m.record.Fence && !c.Open:
+			return session.OutdatedError(m.old.name + " has changed")
+		case c.Fence == 0: // A tool has replaced the whole object.
+			*c = m.newClaim()
+			c.Replicas, c.Open = int32(len(m.oldNames.Pods)), true
+		case c.Fence != m.record.Fence:
+			return m.explainClaim()
+		}
+		return nil
+	})
 }
 
 // describeStop says what is lost if a source is stopped that has run since its copy.

@@ -232,8 +232,7 @@ func (m *move) takeUndoStep(ctx context.Context) (progress string, done bool, er
 	if err := m.checkReversible(); err != nil {
 		return "", false, err
 	}
-	w, c := m.workload, m.ownClaim()
-	if c.Fence != 0 {
+	if m.ownClaim().Fence != 0 {
 		if isRunning, err := m.restartSource(ctx); !isRunning {
 			return "", false, err
 		}
@@ -245,25 +244,30 @@ func (m *move) takeUndoStep(ctx context.Context) (progress string, done bool, er
 	if m.record.isFenced() || len(m.abandoned) > 0 {
 		source = m.old.observe(ctx)
 	}
-	needed := max(copied, m.record.MinRevision)
-	own := slices.DeleteFunc(source.fences, func(f etcd.Fence) bool { return f != m.record.Fence && !slices.Contains(m.abandoned, f) })
-	switch {
-	case source.err != nil && (w == nil || exit.HasCode(source.err)): // The user must start an external etcd.
+	switch needed := max(copied, m.record.MinRevision); {
+	case source.err != nil && (m.workload == nil || exit.HasCode(source.err)): // The user must start an external etcd.
 		return "", false, exit.Errorf(exit.Code(source.err), "%w", source.err)
 	case source.err != nil:
 		return fmt.Sprintf("Waiting for %s to answer: %v", m.old.name, source.err), false, nil
 	case source.revision < needed:
 		return "", false, m.explainLostSource(fmt.Sprintf("has lost data: it has revision %d, and had %d", source.revision, needed))
-	case c.Fence != 0 && !c.Canceled:
-		return "", false, m.updateUndo(ctx, func(c *claim) { c.Canceled = true })
 	}
-	if c.Fence != 0 {
-		if err := w.restoreServices(ctx, c.Services, true); err != nil {
+	return m.takeFinalUndoStep(ctx, source, copied)
+}
+
+// takeFinalUndoStep is takeUndoStep once the source has shown its data. copied is the revision of the target's copy, or zero.
+func (m *move) takeFinalUndoStep(ctx context.Context, source sourceState, copied int64) (progress string, done bool, _ error) {
+	if c := m.ownClaim(); c.Fence != 0 {
+		if !c.Canceled {
+			return "", false, m.updateUndo(ctx, func(c *claim) { c.Canceled = true })
+		}
+		if err := m.workload.restoreServices(ctx, c.Services, true); err != nil {
 			return "", false, err
 		}
 	}
+	own := slices.DeleteFunc(source.fences, func(f etcd.Fence) bool { return f != m.record.Fence && !slices.Contains(m.abandoned, f) })
 	if m.target != nil {
-		return "", false, m.deleteTarget(ctx, needed, copied > 0 && len(own) == 0)
+		return "", false, m.deleteTarget(ctx, max(copied, m.record.MinRevision), copied > 0 && len(own) == 0)
 	}
 	if m.record.isSwitching() || len(m.abandoned) > 0 && m.manifest.Name != "" { // Its members would serve outdated reads, and renew leases.
 		if pods, err := m.sess.ListMemberPods(ctx, m.manifest); err != nil || len(pods) > 0 {

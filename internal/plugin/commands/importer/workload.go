@@ -344,33 +344,37 @@ func (m *move) stopWorkload(ctx context.Context) error {
 	})
 }
 
-// stop takes the next step to stop the source of a move, and reports whether no pod may still run, and none can appear.
-func (w *workload) stop(ctx context.Context, r record) (done bool, err error) {
+// requestStop scales the source of a move to zero or hibernates it, unless that move is being undone.
+func (w *workload) requestStop(ctx context.Context, r record) error {
 	check := func() error {
 		if err := w.claim.checkActive(r.Fence); err != nil || w.set == nil || w.isStopped() {
 			return err
 		}
 		return w.checkScaling()
 	}
-	if err = w.reload(ctx); err == nil {
-		err = check()
+	if err := cmp.Or(w.reload(ctx), check()); err != nil || w.isStopped() && w.claim.Revision != 0 {
+		return err
 	}
-	if err == nil && (!w.isStopped() || w.claim.Revision == 0) {
-		// A kubelet may keep the grace period of a pod's first deletion. If the command is killed here, the pods restart with the fence.
-		if w.set != nil && w.findRestartObstacle() == "" {
-			_, err = w.deletePods(ctx)
+	// A kubelet may keep the grace period of a pod's first deletion. If the command is killed here, the pods restart with the fence.
+	if w.set != nil && w.findRestartObstacle() == "" {
+		if _, err := w.deletePods(ctx); err != nil {
+			return err
 		}
-		err = cmp.Or(err, w.update(ctx, func() error {
-			if err := check(); err != nil {
-				return err
-			}
-			w.claim.Revision, w.claim.Auth = r.Revision, r.Auth
-			writeAnnotation(w.object, annotationClaim, w.claim)
-			w.setStopped(true)
-			return nil
-		}))
 	}
-	if err != nil {
+	return w.update(ctx, func() error {
+		if err := check(); err != nil {
+			return err
+		}
+		w.claim.Revision, w.claim.Auth = r.Revision, r.Auth
+		writeAnnotation(w.object, annotationClaim, w.claim)
+		w.setStopped(true)
+		return nil
+	})
+}
+
+// stop takes the next step to stop the source of a move, and reports whether no pod may still run, and none can appear.
+func (w *workload) stop(ctx context.Context, r record) (done bool, _ error) {
+	if err := w.requestStop(ctx, r); err != nil {
 		return false, err
 	}
 	pods, err := w.deletePods(ctx)

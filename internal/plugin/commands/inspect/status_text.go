@@ -19,22 +19,25 @@ import (
 	"github.com/quorate/quorate/internal/plugin/output"
 )
 
-// print writes the status of one cluster, starting with its current state and the user's next step.
-func (s Summary) print(out io.Writer) {
-	state := "is not Ready"
+func (s Summary) describeState() string {
 	switch {
 	case s.Stalled:
-		state = "is stalled: action required"
+		return "is stalled: action required"
 	case s.Ready && s.OldNamesProblem != "":
-		state = "is Ready, but its old names are broken"
+		return "is Ready, but its old names are broken"
 	case s.Ready && s.BackupProblem != "":
-		state = "is Ready, but its backups are not healthy"
+		return "is Ready, but its backups are not healthy"
 	case s.Ready:
-		state = "is Ready"
+		return "is Ready"
 	case s.quorumCondition.Status == metav1.ConditionTrue:
-		state = "is not Ready, but has a quorum"
+		return "is not Ready, but has a quorum"
 	}
-	fmt.Fprintf(out, "%s in namespace %s %s.\n\n", s.Name, s.Namespace, state)
+	return "is not Ready"
+}
+
+// print writes the status of one cluster, starting with its current state and the user's next step.
+func (s Summary) print(out io.Writer) {
+	fmt.Fprintf(out, "%s in namespace %s %s.\n\n", s.Name, s.Namespace, s.describeState())
 	output.PrintParagraph(out, "Now", cmp.Or(s.Reason, "Unknown")+": "+s.Message)
 	output.PrintParagraph(out, "Progress", units.WithProgress("", s.Progress))
 	output.PrintParagraph(out, "Restore", s.PendingRestore)
