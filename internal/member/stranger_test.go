@@ -175,23 +175,24 @@ func (m *sharedMember) dialRaw(path clientPath) *rawConn {
 	return c
 }
 
-func (c *rawConn) writeRequest(stream uint32, path string, hasBody bool, headers ...[2]string) error {
+func (c *rawConn) writeRequest(stream uint32, path string, headers ...[2]string) error {
 	c.block.Reset()
 	for _, field := range append([][2]string{{":method", "POST"}, {":scheme", "https"}, {":authority", "etcd"}, {":path", path}}, headers...) {
 		_ = c.encoder.WriteField(hpack.HeaderField{Name: field[0], Value: field[1]})
 	}
-	return c.WriteHeaders(http2.HeadersFrameParam{StreamID: stream, BlockFragment: c.block.Bytes(), EndHeaders: true, EndStream: !hasBody})
+	return c.WriteHeaders(http2.HeadersFrameParam{StreamID: stream, BlockFragment: c.block.Bytes(), EndHeaders: true})
 }
 
 var grpcContent = [2]string{"content-type", "application/grpc"}
 
-// floodHeaders sends requests without a body. It returns the number of the responses that have begun, once that is all of them or
+// floodHeaders sends requests with an empty message. It returns the number of the responses that have begun, once that is all of them or
 // the connection is closed.
 func (m *sharedMember) floodHeaders(path clientPath, count int, headers ...[2]string) (responses int) {
 	framer := m.dialRaw(path)
 	go func() {
 		for i := range count {
-			if framer.writeRequest(uint32(2*i+1), "/etcdserverpb.KV/Put", false, headers...) != nil {
+			stream := uint32(2*i + 1)
+			if framer.writeRequest(stream, "/etcdserverpb.KV/Put", headers...) != nil || framer.WriteData(stream, true, make([]byte, 5)) != nil {
 				return
 			}
 		}
@@ -246,7 +247,7 @@ func (m *sharedMember) testTinyFrames() {
 			frame, err = conn.ReadFrame()
 		}
 	}()
-	must(m.t, conn.writeRequest(1, "/etcdserverpb.Auth/Authenticate", true, grpcContent))
+	must(m.t, conn.writeRequest(1, "/etcdserverpb.Auth/Authenticate", grpcContent))
 	must(m.t, conn.WriteData(1, false, binary.BigEndian.AppendUint32([]byte{0}, 1<<20)))
 	for i := 0; i < 400_000 && conn.WriteData(1, false, []byte{0}) == nil; i++ {
 	}

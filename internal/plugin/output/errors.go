@@ -1,6 +1,7 @@
 package output
 
 import (
+	"context"
 	"errors"
 	"net/url"
 	"strings"
@@ -22,7 +23,7 @@ func FormatError(err error) string {
 	case meta.IsNoMatchError(err), strings.Contains(text, "could not find the requested resource"):
 		return "Quorate is not installed in this Kubernetes cluster: the EtcdCluster resource type was not found. " +
 			"Check `kubectl config current-context`, or see " + DocsURL("install.md") + " to install it."
-	case errors.As(err, &urlErr):
+	case errors.As(err, &urlErr) && !errors.Is(err, context.Canceled):
 		return text + ".\nCannot reach the API server. Check its address: kubectl config view --minify"
 	case trailingCommand(text) != "": // A period would be copied together with the command.
 		return text

@@ -77,7 +77,7 @@ func (m *move) run(ctx context.Context) error {
 		return m.printOldNames(ctx)
 	case m.record.Source == "" && m.hasUnopenedClaim(): // A cluster has the name of the deleted target.
 		return exit.Errorf(exit.Stalled, "EtcdCluster %s does not serve the copy of %s, so nothing was done. If it is starting on the kept volumes, "+
-			"wait, and repeat the command. Otherwise delete it: %s", m.manifest.Name, m.old.name, output.DocsURL(guide+"#start-on-the-kept-volumes"))
+			"wait, and repeat the command. See %s", m.manifest.Name, m.old.name, output.DocsURL(guide+"#start-on-the-kept-volumes"))
 	case m.options.undo:
 		return m.undo(ctx)
 	case m.target == nil && (m.oldNames.UID != "" || m.workload != nil && m.workload.claim.Open && m.workload.claim.isFor(m.sess, m.manifest.Name)):
@@ -125,7 +125,7 @@ func (m *move) load(ctx context.Context) (err error) {
 		m.fileHash = crc32.ChecksumIEEE(text)
 	}
 	m.old.undoCommand = m.options.command + " --undo"
-	if err := m.loadOldNames(ctx); err != nil || m.options.printOldNames {
+	if err := m.loadOldNames(ctx); err != nil || m.options.printOldNames && m.oldNames.UID != "" {
 		return err
 	}
 	if m.options.secret != "" {
@@ -136,7 +136,9 @@ func (m *move) load(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	err = m.loadRecord(ctx)
+	if err = m.loadRecord(ctx); err == nil {
+		err = m.rebuildOldNames(ctx)
+	}
 	if o := &m.options; o.into+o.file == "" && o.statefulSet != "" { // --undo needs neither flag, but its advice to continue does.
 		o.command += " --into " + m.manifest.Name
 	} else if o.into+o.file == "" {
@@ -221,7 +223,11 @@ func (m *move) advance(ctx context.Context) error {
 		if err == nil && isLast {
 			return nil
 		}
-		if err = cmp.Or(err, m.observe(ctx)); err != nil {
+		observeErr := m.observe(ctx)
+		if errors.Is(observeErr, errTooLate) { // Another command has completed the move.
+			return m.printLastSteps(ctx, "")
+		}
+		if err = cmp.Or(err, observeErr); err != nil {
 			return m.fail(ctx, err)
 		}
 	}
@@ -232,8 +238,6 @@ func (m *move) fail(ctx context.Context, err error) error {
 	switch _, canceled := m.nextStep(); {
 	case m.record.Source == "":
 		return err
-	case errors.Is(err, errTooLate): // Another command has completed the move.
-		return m.printLastSteps(ctx, "")
 	case canceled != nil:
 		m.mayCancelFenced = true
 		return m.cancel(ctx, canceled)

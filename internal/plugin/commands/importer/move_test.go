@@ -310,7 +310,9 @@ func TestPodThatDoesNotStop(t *testing.T) {
 			f.disarm()
 		}
 	})
-	plugintest.RequireExitCode(t, f.run(importStatefulSet), exit.Failed, "are not blocked", "The move is canceled", "the volumes of demo stay")
+	plugintest.RequireExitCode(t, f.run(importStatefulSet), exit.Failed, "are not blocked", "delete EtcdCluster demo, and repeat --undo")
+	f.must(f.api.Delete(t.Context(), get[v1alpha1.EtcdCluster](f, "demo")))
+	f.must(f.run(importStatefulSet + " --undo"))
 	f.requireWritable(true)
 	get[corev1.PersistentVolumeClaim](f, "data-demo-0")
 }

@@ -3,9 +3,11 @@ package importer
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 
 	discoveryv1 "k8s.io/api/discovery/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -32,6 +34,18 @@ func (m *move) loadOldNames(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// rebuildOldNames takes the old names from the claim, if the target was created again or replaced without its annotation.
+func (m *move) rebuildOldNames(ctx context.Context) (err error) {
+	w := m.workload
+	if m.oldNames.UID != "" || m.record.Source != "" || m.options.undo || m.recordFromClaim().Source == "" || !w.claim.Open || w.set == nil {
+		return nil
+	}
+	if m.manifest, err = m.getMovedCluster(ctx); err == nil {
+		m.oldNames, err = m.buildOldNames(ctx, m.recordFromClaim())
+	}
+	return err
 }
 
 // printOldNames prints only a manifest, so that it can be piped to kubectl.
@@ -62,11 +76,15 @@ func (m *move) printOldNames(ctx context.Context) error {
 func (m *move) getMovedCluster(ctx context.Context) (*v1alpha1.EtcdCluster, error) {
 	c := &v1alpha1.EtcdCluster{}
 	err := m.sess.Get(ctx, client.ObjectKeyFromObject(m.manifest), c)
-	if old, _ := oldnames.Read(c); err == nil && (c.DeletionTimestamp != nil || m.oldNames.UID != "" && old.Fence != m.oldNames.Fence) {
+	if err == nil && (c.DeletionTimestamp != nil || m.manifest.UID != "" && c.UID != m.manifest.UID) {
 		err = errTargetGone
 	}
+	if apierrors.IsNotFound(err) || errors.Is(err, errTargetGone) {
+		err = fmt.Errorf("%s was moved to %s: %w. Its PVCs have the newest data: apply that EtcdCluster again, and repeat the command. "+
+			"To return to the old data instead, see %s", m.old.name, m.manifest.Name, err, output.DocsURL(guide+"#go-back"))
+	}
 	if err != nil {
-		return nil, fmt.Errorf("%s was moved to %s: %w. See %s", m.old.name, m.manifest.Name, err, output.DocsURL(guide+"#go-back"))
+		return nil, err
 	}
 	return c, nil
 }
@@ -83,24 +101,21 @@ func (m *move) repair(ctx context.Context) error {
 	}
 	m.record = record{Fence: old.Fence, Revision: old.Revision}
 	confirmation, description := m.options.confirmation, fmt.Sprintf("The Services of %s will lead to %s.", m.old.name, m.manifest.Name)
-	confirmation.Yes, confirmation.DryRun = true, confirmation.DryRun || m.options.prepare
+	_, isKnown := oldnames.Read(m.manifest) // Otherwise only the user knows that this cluster has the data of the move.
+	confirmation.Yes, confirmation.DryRun = confirmation.Yes || isKnown, confirmation.DryRun || m.options.prepare
 	wasRunning := w != nil && !w.isStopped()
 	if wasRunning {
 		source := m.old.observe(ctx)
-		confirmation.Yes = m.options.confirmation.Yes || source.isAt(old.Fence, old.Revision)
+		confirmation.Yes = m.options.confirmation.Yes || isKnown && source.isAt(old.Fence, old.Revision)
 		description = m.describeStop(source, old.Fence, old.Revision) + "\n" + description
 	}
 	if proceed, err := m.sess.Confirm(ctx, confirmation, description); !proceed {
 		return err
 	}
-	_, err := m.getMovedCluster(ctx) // The user may have taken long to answer.
-	if err == nil && w != nil {
-		err = m.renewClaim(ctx, wasRunning)
-	}
-	if err != nil {
+	if err := m.renewRecords(ctx, wasRunning); err != nil {
 		return err
 	}
-	err = m.poll(ctx, m.options.timeout, "Pods of "+m.old.name+" still exist", func(ctx context.Context) (progress string, done bool, err error) {
+	err := m.poll(ctx, m.options.timeout, "Pods of "+m.old.name+" still exist", func(ctx context.Context) (progress string, done bool, err error) {
 		if done = true; w != nil {
 			if done, err = w.stop(ctx, m.record); !done {
 				progress = "Stopping " + m.old.name + "."
@@ -117,8 +132,15 @@ func (m *move) repair(ctx context.Context) error {
 	return m.printLastSteps(ctx, ", and does not run. Those of its Services that exist lead there")
 }
 
-// renewClaim fails if the source is no longer what the repair has asked about.
-func (m *move) renewClaim(ctx context.Context, wasRunning bool) error {
+// renewRecords restores the annotations of both sides. It fails if one is no longer what the repair has asked about.
+func (m *move) renewRecords(ctx context.Context, wasRunning bool) error {
+	c, err := m.getMovedCluster(ctx)
+	if err == nil {
+		err = m.sess.PatchCluster(ctx, c, func() { writeAnnotation(c, v1alpha1.AnnotationMovedFrom, m.oldNames) })
+	}
+	if err != nil || m.workload == nil {
+		return err
+	}
 	return m.workload.updateClaim(ctx, "", func(c *claim) error {
 		switch {
 		case !wasRunning && !m.workload.isStopped(), c.Fence == m.record.Fence && !c.Open:

@@ -75,6 +75,26 @@ func TestRepair(t *testing.T) {
 	f.requireRedirected()
 }
 
+// TestRepairWithoutAnnotation replaces the target by its manifest from Git.
+func TestRepairWithoutAnnotation(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, "a")
+	f.must(f.run(importStatefulSet))
+	c := get[v1alpha1.EtcdCluster](f, "demo")
+	want := c.Annotations[v1alpha1.AnnotationMovedFrom]
+	c.Annotations = nil
+	f.must(f.api.Update(t.Context(), c))
+	f.redeploy()
+	f.must(f.run(repairCommand + " --print-old-names"))
+	f.requireOutput("hostname: old-0")
+	f.stdin = "no\n"
+	plugintest.RequireExitCode(t, f.run(repairCommand), exit.NotConfirmed, "nothing was done")
+	f.must(f.run(repairCommand + " --yes"))
+	if f.requireRepaired(); get[v1alpha1.EtcdCluster](f, "demo").Annotations[v1alpha1.AnnotationMovedFrom] != want {
+		t.Error("the operator does not watch the old names again")
+	}
+}
+
 // TestRepairTouchesOnlyItsSource lets the StatefulSet or the target be replaced while the command asks.
 func TestRepairTouchesOnlyItsSource(t *testing.T) {
 	t.Parallel()

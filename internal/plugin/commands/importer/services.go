@@ -212,13 +212,13 @@ func (w *workload) restoreServices(ctx context.Context, services []savedService,
 }
 
 // buildOldNames returns the redirected Services of the claim, complete enough to create them again. It is zero unless the source is a StatefulSet.
-func (m *move) buildOldNames(ctx context.Context) (oldnames.Record, error) {
+func (m *move) buildOldNames(ctx context.Context, r record) (oldnames.Record, error) {
 	w, credentials := m.workload, m.options.credentials
 	if w.set == nil {
 		return oldnames.Record{}, nil
 	}
 	old := oldnames.Record{
-		StatefulSet: w.set.Name, UID: w.uid, Fence: m.record.Fence, Revision: m.record.Revision, Pods: w.listPodNames(),
+		StatefulSet: w.set.Name, UID: w.uid, Fence: r.Fence, Revision: r.Revision, Pods: w.listPodNames(),
 		User: credentials.user, PasswordSecret: credentials.passwordSecret, TLSSecret: credentials.tlsSecret,
 	}
 	for _, s := range w.claim.Services {

@@ -132,7 +132,8 @@ func (m *move) verifySource(ctx context.Context) error {
 	source, mustAsk := sourceState{}, false
 	if !m.isConfirmed || m.old.etcd == nil {
 		source = m.old.observe(ctx)
-		mustAsk = !source.isAt(copied.Fence, copied.Revision) && (source.err != nil || source.revision < copied.Revision || m.ownClaim().Open)
+		wasStopped := m.ownClaim().Revision != 0 // It may have started empty, and then reached any revision.
+		mustAsk = !source.isAt(copied.Fence, copied.Revision) && (source.err != nil || source.revision < copied.Revision || wasStopped)
 	}
 	if mustAsk {
 		m.old.close()
@@ -150,7 +151,7 @@ func (m *move) verifySource(ctx context.Context) error {
 func (m *move) open(ctx context.Context) (err error) {
 	var names oldnames.Record
 	if w := m.workload; w != nil {
-		if names, err = m.buildOldNames(ctx); err != nil {
+		if names, err = m.buildOldNames(ctx, m.record); err != nil {
 			return err
 		}
 		err = w.updateClaim(ctx, m.annotatedCommand(), func(c *claim) error {

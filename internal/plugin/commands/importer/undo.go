@@ -250,9 +250,18 @@ func (m *move) takeUndoStep(ctx context.Context) (progress string, done bool, er
 	case source.err != nil:
 		return fmt.Sprintf("Waiting for %s to answer: %v", m.old.name, source.err), false, nil
 	case source.revision < needed:
-		return "", false, m.explainLostSource(fmt.Sprintf("has lost data: it has revision %d, and had %d", source.revision, needed))
+		return "", false, m.explainLostSource(fmt.Sprintf("has lost data: it runs with revision %d, and had %d", source.revision, needed))
+	case m.mayHaveStartedEmpty(source):
+		return "", false, m.explainLostSource("has started again without the fence, so it may have lost its data. If you know that it has not, " +
+			"delete EtcdCluster " + m.manifest.Name + ", and repeat --undo")
 	}
 	return m.takeFinalUndoStep(ctx, source, copied)
+}
+
+// mayHaveStartedEmpty reports whether only the user can tell that a restarted source has its data. An empty etcd can reach any revision.
+func (m *move) mayHaveStartedEmpty(source sourceState) bool {
+	c := m.ownClaim()
+	return m.target != nil && c.Revision != 0 && !c.Canceled && !slices.Contains(source.fences, c.Fence)
 }
 
 // takeFinalUndoStep is takeUndoStep once the source has shown its data. copied is the revision of the target's copy, or zero.

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -162,6 +164,17 @@ func TestOldQuestionOfMove(t *testing.T) {
 	}
 }
 
+// TestOldQuestionOfCompletedMove verifies that a late refusal reports what is true.
+func TestOldQuestionOfCompletedMove(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, "a")
+	first := f.startPrompt("old --into demo")
+	f.must(f.run(importStatefulSet))
+	if err := first.answer("n"); err != nil || !strings.Contains(first.out.String(), "old has moved to demo") {
+		t.Errorf("got %v:\n%s", err, &first.out)
+	}
+}
+
 // TestOldQuestionOfUndo verifies that a late answer does not undo a later move.
 func TestOldQuestionOfUndo(t *testing.T) {
 	t.Parallel()
@@ -219,6 +232,26 @@ func TestRecreatedTargetOfStoppedSource(t *testing.T) {
 	f.create(recreated)
 	recreated.Status = target.Status
 	f.must(f.api.Status().Update(t.Context(), recreated))
+	f.must(f.run(importStatefulSet))
+	f.requireOpen()
+	f.requireRedirected()
+}
+
+// TestEmptySourceCatchesUp verifies that the revision alone does not pass for the data, after a deployment has started the source again.
+func TestEmptySourceCatchesUp(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, "a")
+	f.loseDataAtRestart(true)
+	f.runUntilStopped(importStatefulSet)
+	f.editSet(func(s *appsv1.StatefulSetSpec) { s.Replicas = new(int32(1)) })
+	f.connect(clientv3.Config{Endpoints: []string{f.emptyURL}, Logger: zap.NewNop()})
+	for range 10 {
+		f.requireWritable(true)
+	}
+	f.stdin = "no\n"
+	plugintest.RequireExitCode(t, f.run("old --into demo"), exit.NotConfirmed, "To continue")
+	f.requireOutput("has accepted writes that demo lacks")
+	plugintest.RequireExitCode(t, f.run(importStatefulSet+" --undo"), exit.Stalled, "may have lost its data", "To finish the move")
 	f.must(f.run(importStatefulSet))
 	f.requireOpen()
 	f.requireRedirected()

@@ -326,7 +326,8 @@ func (m *move) stopWorkload(ctx context.Context) error {
 	if m.ownClaim().Fence == 0 {
 		return exit.Errorf(exit.Stalled, "the annotation %s of %s was changed, so its Services are unknown", annotationClaim, m.old.name)
 	}
-	names, err := m.buildOldNames(ctx)
+	fmt.Fprintf(m.sess.Out, "%s has all data, and serves reads. Stopping %s.\n", m.target.Name, m.old.name)
+	names, err := m.buildOldNames(ctx, m.record)
 	if err != nil {
 		return err
 	}
@@ -339,7 +340,7 @@ func (m *move) stopWorkload(ctx context.Context) error {
 			if err = m.refresh(ctx); err == nil {
 				m.hasStoppedSource, err = m.workload.stop(ctx, m.record)
 			}
-			return fmt.Sprintf("%s has all data, and serves reads. Stopping %s.", m.target.Name, m.old.name), m.hasStoppedSource && err == nil, err
+			return "", m.hasStoppedSource && err == nil, err
 		})
 	})
 }
