@@ -118,7 +118,7 @@ func (s *Session) WaitForObject(ctx context.Context, o client.Object, w WaitOpti
 		if err := s.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
 			return "", false, err
 		}
-		if uid = cmp.Or(uid, o.GetUID()); o.GetUID() != uid {
+		if o.GetUID() != uid {
 			return "", false, exit.Errorf(exit.Failed, "%s was deleted and created again while this command was waiting, so the result is unknown", o.GetName())
 		}
 		return poll(ctx)
