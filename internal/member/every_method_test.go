@@ -183,7 +183,9 @@ func (m *sharedMember) testUnfinishedCalls(path clientPath, methods map[string]g
 				stranger.startUnfinished(method, bytes.NewReader(message))
 			}
 		}
-		m.requireText("a compressed call", user.callRaw("/etcdserverpb.Maintenance/Status", message), "Grpc-Status:[0]")
+		waitFor(m.t, "room for a compressed call", func() bool { // A gRPC that does not wait for the end of a call serves them all at once.
+			return strings.Contains(user.callRaw("/etcdserverpb.Maintenance/Status", message), "Grpc-Status:[0]")
+		})
 	})
 }
 
