@@ -88,26 +88,55 @@ linters:
           allow:
             - $gostd
             - github.com/quorate/quorate/api/reason
-            - github.com/quorate/quorate/internal/operator/plan/action
-            - github.com/quorate/quorate/internal/operator/plan/list
-            - github.com/quorate/quorate/internal/operator/plan/state
+            - github.com/quorate/quorate/internal/operator/plan
             - github.com/quorate/quorate/internal/lib/etcd
             - github.com/quorate/quorate/internal/lib/timeline
             - github.com/quorate/quorate/internal/member/memberapi
           deny:
             - {pkg: github.com/quorate/quorate/internal/member/memberclient, desc: "the planner is pure"}
+            - {pkg: github.com/quorate/quorate/internal/operator/plan/sim, desc: "the planner is pure"}
             - {pkg: context, desc: "the planner is pure"}
             - {pkg: log, desc: "the planner is pure"}
             - {pkg: net, desc: "the planner is pure"}
             - {pkg: os, desc: "the planner is pure"}
+        # The planner's packages from the bottom up. Each is denied to those before it; see plan/doc.go.
+        plan-decision:
+          files: ["**/internal/operator/plan/{action,list,state}/*.go"]
+          deny: [{pkg: github.com/quorate/quorate/internal/operator/plan/decision, desc: "imports point down"}]
+        plan-objects:
+          files: ["**/internal/operator/plan/{action,list,state,decision}/*.go"]
+          deny: [{pkg: github.com/quorate/quorate/internal/operator/plan/objects, desc: "imports point down"}]
+        plan-certificates:
+          files: ["**/internal/operator/plan/{action,list,state,decision,objects}/*.go"]
+          deny: [{pkg: github.com/quorate/quorate/internal/operator/plan/certificates, desc: "imports point down"}]
+        plan-membership:
+          files: ["**/internal/operator/plan/{action,list,state,decision,objects,certificates}/*.go"]
+          deny: [{pkg: github.com/quorate/quorate/internal/operator/plan/membership, desc: "imports point down"}]
+        plan-rollout:
+          files: ["**/internal/operator/plan/{action,list,state,decision,objects,certificates,membership}/*.go"]
+          deny: [{pkg: github.com/quorate/quorate/internal/operator/plan/rollout, desc: "imports point down"}]
+        plan-maintenance:
+          files: ["**/internal/operator/plan/{action,list,state,decision,objects,certificates,membership,rollout}/*.go"]
+          deny: [{pkg: github.com/quorate/quorate/internal/operator/plan/maintenance, desc: "imports point down"}]
+        plan-lifecycle:
+          files: ["**/internal/operator/plan/{action,list,state,decision,objects,certificates,membership,rollout,maintenance}/*.go"]
+          deny: [{pkg: github.com/quorate/quorate/internal/operator/plan/lifecycle, desc: "imports point down"}]
+        plan-recovery:
+          files: ["**/internal/operator/plan/{action,list,state,decision,objects,certificates,membership,rollout,maintenance,lifecycle}/*.go"]
+          deny: [{pkg: github.com/quorate/quorate/internal/operator/plan/recovery, desc: "imports point down"}]
         reason:
           files: ["**/api/reason/*.go", "!$test"]
           list-mode: strict
           allow: [$gostd]
         without-rules:
           files: ["**/internal/operator/act/*.go", "**/internal/operator/observe/**", "**/internal/operator/backups/**", "**/internal/operator/resource/*.go", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/quorate/quorate/internal/operator/plan/action
+            - github.com/quorate/quorate/internal/operator/plan/list
+            - github.com/quorate/quorate/internal/operator/plan/state
           deny:
-            - {pkg: github.com/quorate/quorate/internal/operator/plan$, desc: "only the controller and the status need decisions; import plan/state or plan/action"}
+            - {pkg: github.com/quorate/quorate/internal/operator/plan, desc: "only the controller and the status need decisions; import plan/state or plan/action"}
         lib:
           files: ["**/internal/lib/**", "!$test"]
           list-mode: lax

@@ -24,8 +24,8 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/observe"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -195,7 +195,7 @@ func (f *clusterFixture) runAction(action action.Action) error {
 // runActionOn performs an action with an earlier observation.
 func (f *clusterFixture) runActionOn(c *v1alpha1.EtcdCluster, observed *observe.Result, action action.Action) error {
 	f.t.Helper()
-	return f.performAction(f.t.Context(), c, observed, plan.Decision{Outcome: plan.OutcomeAct, Action: action, Reason: "Test", Message: "A test."})
+	return f.performAction(f.t.Context(), c, observed, decision.Decision{Outcome: decision.OutcomeAct, Action: action, Reason: "Test", Message: "A test."})
 }
 
 // wantRejected checks that the action fails with an error that contains wantErr, and does not change etcd.

@@ -16,8 +16,8 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/backups/series"
 	"github.com/quorate/quorate/internal/operator/observe"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/status"
 )
@@ -33,7 +33,7 @@ type clusterMetrics struct {
 }
 
 // update replaces the gauges by those of the latest observation and status, and counts the action.
-func (m *clusterMetrics) update(observed *observe.Result, d plan.Decision, s v1alpha1.EtcdClusterStatus) {
+func (m *clusterMetrics) update(observed *observe.Result, d decision.Decision, s v1alpha1.EtcdClusterStatus) {
 	gauges := slices.Concat(healthGauges(observed, s), storageGauges(observed.Observation.Members), backupGauges(observed.Backups),
 		clientGauges(&observed.Observation))
 	gauges.add(metricRolloutQueued, oneIf(d.Reason == reason.RolloutQueued))
@@ -47,7 +47,7 @@ func (m *clusterMetrics) update(observed *observe.Result, d plan.Decision, s v1a
 	if expiry, err := time.Parse(time.RFC3339, observed.Observation.Certificates.EarliestExpiry); err == nil {
 		m.certExpiry = expiry
 	}
-	if d.Outcome == plan.OutcomeAct {
+	if d.Outcome == decision.OutcomeAct {
 		if m.actions == nil {
 			m.actions = map[string]int{}
 		}

@@ -21,6 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -41,11 +42,11 @@ func slotSource(slots *fair.Slots, adopt func(context.Context) error) source.Sou
 
 // planWithinLimit decides the next step for a cluster. If that needs a rollout slot and none is free, it decides again without
 // the rollout. A cluster keeps its slot between the steps, such as while a member restarts.
-func (r *EtcdClusterReconciler) planWithinLimit(c *v1alpha1.EtcdCluster, observed *observe.Result) plan.Decision {
-	name, decision := client.ObjectKeyFromObject(c), r.planWithinValidationLimit(c, observed)
+func (r *EtcdClusterReconciler) planWithinLimit(c *v1alpha1.EtcdCluster, observed *observe.Result) decision.Decision {
+	name, d := client.ObjectKeyFromObject(c), r.planWithinValidationLimit(c, observed)
 	switch {
-	case action.Describe(decision.Action).Background && !decision.NeedsRolloutSlot:
-	case decision.NeedsRolloutSlot:
+	case action.Describe(d.Action).Background && !d.NeedsRolloutSlot:
+	case d.NeedsRolloutSlot:
 		if !r.RolloutSlots.Acquire(name) {
 			observed.Observation.RolloutLimitReached = true
 			return plan.Next(observed.Desired, observed.Observation)
@@ -54,26 +55,26 @@ func (r *EtcdClusterReconciler) planWithinLimit(c *v1alpha1.EtcdCluster, observe
 			r.RolloutSlots.Vacate(name)
 		}
 	case observed.HasOnlyTimeouts() && isReportedHealthy(c): // A queued cluster keeps its place until the timeout is confirmed.
-	case !r.RolloutSlots.IsRunning(name), decision.Outcome == plan.OutcomeSteady, decision.Outcome == plan.OutcomeBlocked, !isChanging(c):
+	case !r.RolloutSlots.IsRunning(name), d.Outcome == decision.OutcomeSteady, d.Outcome == decision.OutcomeBlocked, !isChanging(c):
 		r.RolloutSlots.Release(name)
 	}
-	return decision
+	return d
 }
 
 // planWithinValidationLimit postpones the validation of a new member image while no slot is free. An operator upgrade
 // would otherwise start a pod for every cluster at once. A failed validation has no slot.
-func (r *EtcdClusterReconciler) planWithinValidationLimit(c *v1alpha1.EtcdCluster, observed *observe.Result) plan.Decision {
-	name, decision := client.ObjectKeyFromObject(c), plan.Next(observed.Desired, observed.Observation)
+func (r *EtcdClusterReconciler) planWithinValidationLimit(c *v1alpha1.EtcdCluster, observed *observe.Result) decision.Decision {
+	name, d := client.ObjectKeyFromObject(c), plan.Next(observed.Desired, observed.Observation)
 	switch {
 	case observed.Observation.Image.Validation == state.ValidationRunning:
 		r.ValidationSlots.Adopt(name, r.Observer.Now())
-	case !decision.NeedsValidationSlot:
+	case !d.NeedsValidationSlot:
 		r.ValidationSlots.Release(name)
 	case !r.ValidationSlots.Acquire(name):
 		observed.Observation.Image.Queued = true
 		return plan.Next(observed.Desired, observed.Observation)
 	}
-	return decision
+	return d
 }
 
 // isChanging reports whether the status shows a change that is neither complete, paused nor stalled.
@@ -109,21 +110,21 @@ func (r *EtcdClusterReconciler) adoptRollouts(ctx context.Context) error {
 
 // planWithinLimit decides the next step for a backup, and queues the start of its Job unless a slot is free.
 func (r *EtcdBackupReconciler) planWithinLimit(ctx context.Context, b *v1alpha1.EtcdBackup, observed *backups.BackupResult) (backupplan.Decision, error) {
-	name, decision := client.ObjectKeyFromObject(b), backupplan.Next(observed.Observation)
+	name, d := client.ObjectKeyFromObject(b), backupplan.Next(observed.Observation)
 	switch {
 	case observed.SaveJob != nil && observed.Observation.SaveJob.State == state.JobRunning:
 		r.BackupSlots.Adopt(name, observed.SaveJob.CreationTimestamp.Time)
-		if decision.Reason == reason.PodNotStarting && r.Observer.Now().Sub(observed.SaveJob.CreationTimestamp.Time) >= podStartGrace {
+		if d.Reason == reason.PodNotStarting && r.Observer.Now().Sub(observed.SaveJob.CreationTimestamp.Time) >= podStartGrace {
 			r.BackupSlots.Vacate(name)
 		}
-	case decision.Action != backupplan.Start:
+	case d.Action != backupplan.Start:
 		r.BackupSlots.Release(name)
 	case !r.BackupSlots.Acquire(name):
 		if urgent, err := r.isPartOfRecovery(ctx, b, observed.Observation.Cluster); err != nil || !urgent {
 			return backupplan.Queued(), err
 		}
 	}
-	return decision, nil
+	return d, nil
 }
 
 // isPartOfRecovery reports whether a backup rescues the data of a cluster without a quorum, or an EtcdRestore waits for it.

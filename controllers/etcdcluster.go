@@ -18,8 +18,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/fair"
 	"github.com/quorate/quorate/internal/operator/observe"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -104,7 +104,7 @@ func (r *EtcdClusterReconciler) executePlan(ctx context.Context, planned *cluste
 	}
 	if errors.Is(actionErr, act.ErrNotYet) {
 		log.FromContext(ctx).V(1).Info("not yet", "action", action.Describe(planned.decision.Action).String(), "cause", actionErr.Error())
-		planned.decision.Outcome, planned.decision.Message = plan.OutcomeWait, retryMessage(planned.decision, actionErr)
+		planned.decision.Outcome, planned.decision.Message = decision.OutcomeWait, retryMessage(planned.decision, actionErr)
 		actionErr, delay = nil, transientRetryDelay
 	}
 	if err := r.updateStatus(ctx, planned.cluster, planned.observed, planned.decision, actionErr); err != nil {
@@ -120,13 +120,13 @@ func (r *EtcdClusterReconciler) executePlan(ctx context.Context, planned *cluste
 }
 
 // retryMessage returns the condition message for an action that failed temporarily and will be retried.
-func retryMessage(decision plan.Decision, cause error) string {
-	return fmt.Sprintf("%s Not yet (%s). Quorate tries again.", decision.Message, sanitizeError(cause))
+func retryMessage(d decision.Decision, cause error) string {
+	return fmt.Sprintf("%s Not yet (%s). Quorate tries again.", d.Message, sanitizeError(cause))
 }
 
 // performAction performs the planned action, if any. On success it writes one log line and one Event.
-func (r *EtcdClusterReconciler) performAction(ctx context.Context, cluster *v1alpha1.EtcdCluster, observed *observe.Result, decision plan.Decision) error {
-	if decision.Outcome != plan.OutcomeAct {
+func (r *EtcdClusterReconciler) performAction(ctx context.Context, cluster *v1alpha1.EtcdCluster, observed *observe.Result, d decision.Decision) error {
+	if d.Outcome != decision.OutcomeAct {
 		return nil
 	}
 	scope := &act.Scope{
@@ -135,13 +135,13 @@ func (r *EtcdClusterReconciler) performAction(ctx context.Context, cluster *v1al
 		RestoreFrom: observed.RestoreFrom, Restore: observed.Restore, VolumeSize: observed.VolumeSize, OperatorSecret: observed.Secrets[pki.OperatorTLS],
 		NewImageStatefulSet: observed.NewImageStatefulSet,
 	}
-	err := r.Actor.Do(ctx, scope, decision.Action)
+	err := r.Actor.Do(ctx, scope, d.Action)
 	r.clusters.of(cluster).lastWritten.store(cluster)
 	if err != nil {
 		return err
 	}
-	log.FromContext(ctx).Info(decision.Message, "rule", decision.Rule, "action", action.Describe(decision.Action).String(), "reason", decision.Reason)
-	r.recordEvent(cluster, actionTargetPod(observed, decision), false, string(decision.Reason), action.Describe(decision.Action).Name, decision.Message)
+	log.FromContext(ctx).Info(d.Message, "rule", d.Rule, "action", action.Describe(d.Action).String(), "reason", d.Reason)
+	r.recordEvent(cluster, actionTargetPod(observed, d), false, string(d.Reason), action.Describe(d.Action).Name, d.Message)
 	return nil
 }
 
@@ -179,19 +179,19 @@ const (
 )
 
 // requeueAfter returns the delay until the next reconcile. A watch event may trigger a reconcile earlier.
-func requeueAfter(decision plan.Decision, observed *observe.Result, now time.Time) time.Duration {
+func requeueAfter(d decision.Decision, observed *observe.Result, now time.Time) time.Duration {
 	delay := steadyPollInterval
-	switch decision.Outcome {
-	case plan.OutcomeAct:
+	switch d.Outcome {
+	case decision.OutcomeAct:
 		delay = nextActionDelay
-	case plan.OutcomeBlocked:
+	case decision.OutcomeBlocked:
 		delay = blockedPollInterval
-	case plan.OutcomeWait:
-		if decision.Reason == reason.RolloutQueued {
+	case decision.OutcomeWait:
+		if d.Reason == reason.RolloutQueued {
 			break // A free slot triggers a reconcile.
 		}
 		delay = progressPollInterval
-		if decision.Reason != reason.Paused {
+		if d.Reason != reason.Paused {
 			delay = memberPollInterval(observed, now)
 		}
 	}

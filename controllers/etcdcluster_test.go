@@ -174,12 +174,12 @@ func TestIntentFences(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	decision := plan.Next(observed.Desired, observed.Observation)
-	if action.Describe(decision.Action).Name != "IssueCertificates" {
-		t.Fatalf("decided %+v", decision)
+	d := plan.Next(observed.Desired, observed.Observation)
+	if action.Describe(d.Action).Name != "IssueCertificates" {
+		t.Fatalf("decided %+v", d)
 	}
 	newTestOperator("system/a").reconcile(t, c) // Another replica acts first.
-	err = o.performAction(t.Context(), stale, observed, decision)
+	err = o.performAction(t.Context(), stale, observed, d)
 	if !apierrors.IsConflict(err) {
 		t.Fatalf("acting on a stale view gave %v, want a conflict", err)
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/internal/operator/status"
 )
@@ -50,7 +51,7 @@ func (r *EtcdRestoreReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	case client.IgnoreNotFound(err) != nil:
 		return ctrl.Result{}, fmt.Errorf("read EtcdCluster %q: %w", restore.Spec.ClusterName, err)
 	case err != nil:
-		progress := plan.RestoreStatus{Reason: reason.ClusterNotFound, Message: fmt.Sprintf("There is no EtcdCluster %q in this namespace. "+
+		progress := decision.RestoreStatus{Reason: reason.ClusterNotFound, Message: fmt.Sprintf("There is no EtcdCluster %q in this namespace. "+
 			"If spec.clusterName is wrong, delete this EtcdRestore and apply a corrected one. "+
 			"To create a cluster from a backup, use its spec.bootstrap.restore.", restore.Spec.ClusterName)}
 		return ctrl.Result{RequeueAfter: steadyPollInterval}, r.updateStatus(ctx, restore, nil, progress) // The wait becomes Stalled after a grace period.
@@ -86,12 +87,12 @@ func (r *EtcdRestoreReconciler) confirmFailure(ctx context.Context, restore *v1a
 // delay until the next reconcile, or zero for none.
 func (r *EtcdRestoreReconciler) observeProgress(
 	ctx context.Context, restore *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster,
-) (plan.RestoreStatus, time.Duration, error) {
+) (decision.RestoreStatus, time.Duration, error) {
 	observer := r.Observer.WithOwnConnections()
 	defer observer.Disconnect(client.ObjectKeyFromObject(cluster))
 	observed, err := observer.Observe(ctx, cluster)
 	if err != nil {
-		return plan.RestoreStatus{}, 0, fmt.Errorf("observe: %w", err)
+		return decision.RestoreStatus{}, 0, fmt.Errorf("observe: %w", err)
 	}
 	kept := cmp.Or(r.clusters.find(client.ObjectKeyFromObject(cluster)), &clusterState{})
 	observed.Observation.RejectedActions = kept.rejections.activeRejections(cluster, r.Observer.Now())
@@ -110,7 +111,7 @@ func (r *EtcdRestoreReconciler) observeProgress(
 	}
 	progress := activeRestoreProgress(observed)
 	if stalled := findNoProgress(cluster); stalled != nil && observed.Observation.Record.Restore.InProgress() {
-		progress = plan.RestoreStatus{Blocked: true, Reason: reason.NoProgress, Message: stalled.Message}
+		progress = decision.RestoreStatus{Blocked: true, Reason: reason.NoProgress, Message: stalled.Message}
 	}
 	progress.Progress = new(plan.RestoreProgressOf(observed.Desired, observed.Observation))
 	if progress.Blocked {
@@ -122,9 +123,9 @@ func (r *EtcdRestoreReconciler) observeProgress(
 // previewRestore is observeProgress for a dry run.
 func (r *EtcdRestoreReconciler) previewRestore(
 	ctx context.Context, restore *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, observed *observe.Result,
-) (plan.RestoreStatus, time.Duration, error) {
+) (decision.RestoreStatus, time.Duration, error) {
 	if err := r.Observer.ObserveDryRun(ctx, cluster, restore, observed); err != nil {
-		return plan.RestoreStatus{}, 0, err
+		return decision.RestoreStatus{}, 0, err
 	}
 	preview := plan.DryRun(observed.Desired, observed.Observation)
 	if preview.NeedsPreviewJob {
@@ -142,14 +143,14 @@ func (r *EtcdRestoreReconciler) previewRestore(
 	return preview, steadyPollInterval, nil
 }
 
-func activeRestoreProgress(observed *observe.Result) plan.RestoreStatus {
+func activeRestoreProgress(observed *observe.Result) decision.RestoreStatus {
 	return plan.RestoreStatusOf(observed.Desired, observed.Observation, plan.Next(observed.Desired, observed.Observation))
 }
 
 // queuedRestoreProgress returns the progress of an EtcdRestore that waits for an earlier one. If the earlier one is
 // blocked, the message advises deleting it. Of two restores that name the same timeline, the second fails once the first
 // has replaced it.
-func queuedRestoreProgress(observed *observe.Result, cluster *v1alpha1.EtcdCluster) plan.RestoreStatus {
+func queuedRestoreProgress(observed *observe.Result, cluster *v1alpha1.EtcdCluster) decision.RestoreStatus {
 	predecessor := "Another EtcdRestore"
 	switch {
 	case observed.Restore != nil:
@@ -157,7 +158,7 @@ func queuedRestoreProgress(observed *observe.Result, cluster *v1alpha1.EtcdClust
 	case cluster.Status.Record.Restore != nil:
 		predecessor = fmt.Sprintf("EtcdRestore %q", cluster.Status.Record.Restore.Name)
 	}
-	progress := plan.RestoreStatus{Reason: reason.WaitingForOtherRestore, Message: predecessor + " of this cluster is carried out first."}
+	progress := decision.RestoreStatus{Reason: reason.WaitingForOtherRestore, Message: predecessor + " of this cluster is carried out first."}
 	if observed.Restore == nil {
 		return progress
 	}
@@ -170,7 +171,7 @@ func queuedRestoreProgress(observed *observe.Result, cluster *v1alpha1.EtcdClust
 
 // updateStatus applies the status if it has changed, and emits an Event for each new reason.
 func (r *EtcdRestoreReconciler) updateStatus(
-	ctx context.Context, restore *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, progress plan.RestoreStatus,
+	ctx context.Context, restore *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, progress decision.RestoreStatus,
 ) error {
 	desired := status.ForRestore(restore, cluster, progress, r.now())
 	if equality.Semantic.DeepEqual(restore.Status, desired) {

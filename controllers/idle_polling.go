@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/idle"
 	"github.com/quorate/quorate/internal/operator/observe"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 )
 
 const (
@@ -51,7 +51,7 @@ func (r *EtcdClusterReconciler) isIdlePollingOn() bool {
 // enterIdle leaves a steady cluster to pollIdleCluster, and returns the delay until its next reconcile. It returns false
 // if idle polling is off, or the cluster is neither steady nor on hold. The status must be up to date.
 func (r *EtcdClusterReconciler) enterIdle(planned *clusterPlan) (time.Duration, bool) {
-	if !r.isIdlePollingOn() || planned.decision.Outcome != plan.OutcomeSteady && !isHealthyOnHold(planned.cluster) {
+	if !r.isIdlePollingOn() || planned.decision.Outcome != decision.OutcomeSteady && !isHealthyOnHold(planned.cluster) {
 		return 0, false
 	}
 	kept := r.clusters.of(planned.cluster)

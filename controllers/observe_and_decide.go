@@ -13,15 +13,15 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/observe"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 )
 
 // clusterPlan holds one observation of a cluster and the decision that is based on it.
 type clusterPlan struct {
 	cluster  *v1alpha1.EtcdCluster
 	observed *observe.Result
-	decision plan.Decision
+	decision decision.Decision
 }
 
 // observeAndPlan observes a cluster and decides the next step. It changes nothing in the cluster.
@@ -76,7 +76,7 @@ func isHealthyOnHold(c *v1alpha1.EtcdCluster) bool {
 
 // needsConfirmation reports whether a decision must be confirmed against the API server, because the cache may be stale.
 // A decision without an action needs none: it only changes the status, and the cache's next event corrects that.
-func needsConfirmation(d plan.Decision) bool {
+func needsConfirmation(d decision.Decision) bool {
 	return d.Action != nil && !action.Describe(d.Action).AllowCached
 }
 

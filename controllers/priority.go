@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/fair"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -97,7 +97,7 @@ func lacksMargin(c *v1alpha1.EtcdCluster, healthy, voters int) bool {
 func (r *EtcdClusterReconciler) prioritize(planned *clusterPlan, result ctrl.Result) ctrl.Result {
 	c, outcome := planned.cluster, planned.decision.Outcome
 	stuckFor, expectsProgress := r.progressTrackerOf(c).sinceProgress(r.Observer.Now())
-	advances := stuckFor < demoteAfter && (expectsProgress || outcome == plan.OutcomeAct)
+	advances := stuckFor < demoteAfter && (expectsProgress || outcome == decision.OutcomeAct)
 	healthy, voters := countVoters(c, isReportedReady)
 	switch endangered := lacksMargin(c, healthy, voters); {
 	case endangered && advances:
@@ -107,7 +107,7 @@ func (r *EtcdClusterReconciler) prioritize(planned *clusterPlan, result ctrl.Res
 	default:
 		result.Priority = new(fair.PriorityRoutine)
 	}
-	if result.RequeueAfter > 0 && (outcome == plan.OutcomeWait || outcome == plan.OutcomeBlocked) {
+	if result.RequeueAfter > 0 && (outcome == decision.OutcomeWait || outcome == decision.OutcomeBlocked) {
 		result.RequeueAfter = max(result.RequeueAfter, minPollInterval(stuckFor, expectsProgress, r.queue.IsCrowded() || r.isIdlePollingOn()))
 	}
 	return result

@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 )
 
 const (
@@ -84,7 +85,7 @@ func findNoProgress(c *v1alpha1.EtcdCluster) *metav1.Condition {
 
 // checkEffect counts a decision that was carried out without an error. It returns an OverrideError if a write to
 // Kubernetes keeps succeeding, and the planner keeps asking for it.
-func (t *progressTracker) checkEffect(d plan.Decision, now time.Time) error {
+func (t *progressTracker) checkEffect(d decision.Decision, now time.Time) error {
 	if d.Reason == reason.Overridden {
 		return nil // repeatsSince is kept, so that the retry after a minute does not delay other work again.
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/internal/operator/status"
 )
@@ -30,10 +31,10 @@ const statusFieldManager = "quorate-status"
 
 // updateStatus updates the metrics, and applies the status if it has changed.
 func (r *EtcdClusterReconciler) updateStatus(
-	ctx context.Context, cluster *v1alpha1.EtcdCluster, observed *observe.Result, decision plan.Decision, actionErr error,
+	ctx context.Context, cluster *v1alpha1.EtcdCluster, observed *observe.Result, d decision.Decision, actionErr error,
 ) error {
 	view := status.View{
-		Generation: cluster.Generation, Desired: observed.Desired, Observation: observed.Observation, Decision: decision, Backups: observed.Backups,
+		Generation: cluster.Generation, Desired: observed.Desired, Observation: observed.Observation, Decision: d, Backups: observed.Backups,
 		Selector:    labels.SelectorFromSet(resource.Selector(cluster.Name)).String(),
 		ServiceName: names.ClientService(cluster.Name), OldNamesProblem: observed.OldNames.Problem,
 	}
@@ -41,16 +42,16 @@ func (r *EtcdClusterReconciler) updateStatus(
 	if actionErr != nil {
 		view.Failure = classifyActionError(actionErr)
 	}
-	view.NoProgress = r.progressTrackerOf(cluster).isStalled(cluster, plan.ProgressOf(observed.Desired, observed.Observation, decision), r.Observer.Now())
+	view.NoProgress = r.progressTrackerOf(cluster).isStalled(cluster, plan.ProgressOf(observed.Desired, observed.Observation, d), r.Observer.Now())
 	current := withoutAuth(withoutRecord(cluster.Status))
 	desired := status.ForCluster(view, current.Conditions, r.now())
 	desired.Record.MemberImage = observed.ImageRecord
 	desired.Progress = status.ProgressOf(observed.Observation.RunningTransfer(), current.Progress)
 	metrics := &r.clusters.of(cluster).metrics
-	metrics.update(observed, decision, desired)
+	metrics.update(observed, d, desired)
 	metrics.markObserved(r.Observer.Now())
 
-	if equality.Semantic.DeepEqual(current, desired) || decision.Outcome == plan.OutcomeAct && actionErr == nil && equalExceptMessages(current, desired) {
+	if equality.Semantic.DeepEqual(current, desired) || d.Outcome == decision.OutcomeAct && actionErr == nil && equalExceptMessages(current, desired) {
 		return nil
 	}
 	applied, err := r.applyStatus(ctx, v1alpha1.KindEtcdCluster, cluster, desired)
@@ -147,20 +148,20 @@ func (r *EtcdClusterReconciler) reportCondition(cluster *v1alpha1.EtcdCluster, r
 
 // leaveToOtherOperator forgets a cluster that another operator manages, and states that in an Event, once for each
 // cause. It does not write to the EtcdCluster.
-func (r *EtcdClusterReconciler) leaveToOtherOperator(cluster *v1alpha1.EtcdCluster, decision plan.Decision) {
+func (r *EtcdClusterReconciler) leaveToOtherOperator(cluster *v1alpha1.EtcdCluster, d decision.Decision) {
 	previous := r.clusters.of(cluster)
 	r.forgetCluster(client.ObjectKeyFromObject(cluster))
 	kept := r.clusters.of(cluster)
-	kept.otherOperatorMessage, kept.lastWritten = decision.Message, previous.lastWritten // The cache may not show the handover yet.
-	if previous.otherOperatorMessage != decision.Message {
-		r.recordEvent(cluster, nil, false, string(decision.Reason), "StandBack", decision.Message)
+	kept.otherOperatorMessage, kept.lastWritten = d.Message, previous.lastWritten // The cache may not show the handover yet.
+	if previous.otherOperatorMessage != d.Message {
+		r.recordEvent(cluster, nil, false, string(d.Reason), "StandBack", d.Message)
 	}
 }
 
 // actionTargetPod returns the pod of the action's member. It returns nil unless the action targets exactly one member
 // that has a pod.
-func actionTargetPod(observed *observe.Result, decision plan.Decision) runtime.Object {
-	members := action.Describe(decision.Action).Members
+func actionTargetPod(observed *observe.Result, d decision.Decision) runtime.Object {
+	members := action.Describe(d.Action).Members
 	if len(members) != 1 || observed.Pods[members[0]] == nil {
 		return nil
 	}

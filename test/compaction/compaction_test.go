@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/sim"
 	"github.com/quorate/quorate/test/realmember"
 )
@@ -85,7 +86,7 @@ func TestLiveKeys(t *testing.T) {
 		if d.Action != nil {
 			f.perform(d.Action)
 		}
-		return d.Outcome == plan.OutcomeBlocked
+		return d.Outcome == decision.OutcomeBlocked
 	})
 	f.settle(reason.NoSpace)
 	_, err = f.Etcd.Delete(t.Context(), "key/", clientv3.WithRange("key/3"))
@@ -205,7 +206,7 @@ func (f *fixture) measure() (status *memberapi.Etcd) {
 	return status
 }
 
-func (f *fixture) decide() plan.Decision {
+func (f *fixture) decide() decision.Decision {
 	o, status := f.story.Observe(), f.measure()
 	e := o.Members[0].Agent.Etcd
 	e.Revision, e.Compacted, e.Usage, e.Defragmented = status.Revision, status.Compacted, status.Usage, status.Defragmented

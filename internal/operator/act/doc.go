@@ -5,5 +5,5 @@
 // handlers.go lists the handler of each type of package action. The handlers are grouped into files by concern.
 // Package backups performs its own actions, with the writes that this package exports.
 //
-// The package imports plan/action and plan/state, but not the rules in package plan.
+// The package imports plan/action and plan/state, but neither the rules nor their decisions.
 package act

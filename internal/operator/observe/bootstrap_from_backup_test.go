@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -45,7 +46,7 @@ func TestOriginUnchecked(t *testing.T) {
 
 		request, _ := mustObserveRestore(t, newCluster(setFormed), newTestRestore(c.from), encrypted, signed)
 		obs := state.Observation{RestoreRequest: request, Record: state.Record{Restore: &state.RestoreRecord{UID: "u1", Completed: true}}}
-		status := plan.RestoreStatusOf(state.Desired{}, obs, plan.Decision{})
+		status := plan.RestoreStatusOf(state.Desired{}, obs, decision.Decision{})
 		if !status.Complete || strings.Contains(status.Message, "was not checked") != c.unchecked {
 			t.Errorf("restored from %s: %+v", c.name, status)
 		}

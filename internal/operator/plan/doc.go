@@ -1,6 +1,6 @@
 // Package plan decides the next step for one EtcdCluster.
 //
-// [Next] is a pure function from the desired and the observed state to one [Decision]. It uses no client, clock or
+// [Next] is a pure function from the desired and the observed state to one [decision.Decision]. It uses no client, clock or
 // logger, and returns no error. Package observe gathers its input, package act performs the chosen action, and package
 // status turns the decision into conditions. The controller then observes again, so a long operation is a series of
 // single steps that can be interrupted anywhere.
@@ -9,15 +9,25 @@
 //
 // Start with rules.go, which lists all rules in order of priority. The first rule that returns a decision wins.
 //
-//   - The files rule_*.go implement the rules. Long messages are functions at the end of each file.
-//   - The files restore_status*.go derive the status of an EtcdRestore, including the result of a dry run.
-//   - Most other files have steps that several rules share, such as draining a member.
-//   - Package state has the input types and the facts that follow from them. It also defines the terms used here.
-//   - Package action has the actions, and api/reason has the reasons.
-//   - The directory testdata has stories: scenarios with the expected decisions, which run on the simulator in sim.
+// The rules are functions of a [state.Cluster], and have the names that logs and stories show. They stand in one package
+// for each subject. A package imports only those above it in this list, which the linter enforces:
 //
-// A concern has the same name here and in observe, act and status: bootstrap, restore_in_place, survivor,
-// rollout. To add one, see "Adding an operation" in CONTRIBUTING.md.
+//   - state has the input types and the facts that follow from them. It also defines the terms used here.
+//   - action has the actions, and decision the output.
+//   - objects: ownership, pause, the Kubernetes objects, and PVCs.
+//   - certificates: certificates, CAs, and the gate for etcd's users.
+//   - membership: scaling, replacement, leadership, and key hashes.
+//   - rollout: new specs, images and etcd versions.
+//   - maintenance: compaction, defragmentation, full databases, and requests by annotation.
+//   - lifecycle: bootstrap, hibernation, in-place restore, and move.
+//   - recovery: the loss of quorum, and the recovery from a survivor.
+//
+// This package has what needs several of them: the order of the rules, the notes on a decision, the progress of an
+// operation, and the status of an EtcdRestore. The directory testdata has stories: scenarios with the expected decisions,
+// which run on the simulator in sim.
+//
+// The packages observe and act are not divided by subject. An action leads to its handler in act, and a field of the
+// observation to its source in observe. To add a rule, see "Adding an operation" in CONTRIBUTING.md.
 //
 // # Conventions
 //

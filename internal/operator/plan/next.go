@@ -1,43 +1,35 @@
 package plan
 
-import "github.com/quorate/quorate/internal/operator/plan/state"
+import (
+	"github.com/quorate/quorate/internal/operator/plan/decision"
+	"github.com/quorate/quorate/internal/operator/plan/objects"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+)
 
 // Next returns the one next step for a cluster. It is pure: it modifies no argument, and equal arguments give an equal
 // decision. It cannot fail. If no rule applies, the outcome is OutcomeSteady.
-func Next(desired state.Desired, observation state.Observation) Decision {
-	p := newPlanner(desired, observation)
+func Next(desired state.Desired, observation state.Observation) decision.Decision {
+	c := state.NewCluster(desired, observation)
 	for _, r := range rules {
-		if d := r.decide(p); d != nil && !p.isDeferred(d) {
+		if d := r.decide(c); d != nil && !decision.IsDeferred(c, d) {
 			d.Rule = r.name
-			return p.addNotes(p.withOverrides(*d))
+			return addNotes(c, objects.WithOverrides(c, *d))
 		}
 	}
-	return p.addNotes(reportSteady(p))
-}
-
-// planner is the receiver of the rules and their helpers. It adds decisions to the facts of state.Cluster.
-type planner struct{ state.Cluster }
-
-func newPlanner(desired state.Desired, observation state.Observation) *planner {
-	p := &planner{state.Cluster{Desired: desired, Observation: observation}}
-	p.AutoRecover = p.AutoRecover && p.RequiredFence() == 0 // A survivor that has missed the fence would accept writes beside the other side of the move.
-	return p
+	return addNotes(c, reportSteady(c))
 }
 
 // rule is one entry of rules.go.
 type rule struct {
 	// name identifies the rule in logs and stories.
 	name   string
-	decide decideFunc
+	decide decision.Func
 }
 
-// decideFunc returns a decision, or nil if its rule does not apply.
-type decideFunc func(*planner) *Decision
-
 // inPhase sets the phase on all decisions of a rule.
-func inPhase(phase Phase, decide decideFunc) decideFunc {
-	return func(p *planner) *Decision {
-		d := decide(p)
+func inPhase(phase decision.Phase, decide decision.Func) decision.Func {
+	return func(c *state.Cluster) *decision.Decision {
+		d := decide(c)
 		if d != nil {
 			d.Phase = phase
 		}

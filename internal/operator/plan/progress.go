@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -28,15 +29,15 @@ type Progress struct {
 }
 
 // ProgressOf returns the progress of a cluster. d is the result of Next for the same arguments.
-func ProgressOf(desired state.Desired, observation state.Observation, d Decision) Progress {
-	p := newPlanner(desired, observation)
-	if d.Outcome == OutcomeSteady || d.Outcome == OutcomeBlocked || p.isRequestedWait(d) {
+func ProgressOf(desired state.Desired, observation state.Observation, d decision.Decision) Progress {
+	c := state.NewCluster(desired, observation)
+	if d.Outcome == decision.OutcomeSteady || d.Outcome == decision.OutcomeBlocked || isRequestedWait(c, d) {
 		return Progress{}
 	}
 	// Messages and the indexes of members that keep up are left out, because they change without any progress.
-	position := []any{d.Rule, d.Reason, action.Describe(d.Action), p.NextVersion()}
+	position := []any{d.Rule, d.Reason, action.Describe(d.Action), c.NextVersion()}
 	var size int64
-	for _, m := range p.Members {
+	for _, m := range c.Members {
 		position = append(position, m.Pod, m.IsHealthy(), m.RestartChanges != "", m.PVC != nil && m.PVC.PendingExpansion != "")
 		if m.Agent == nil {
 			continue
@@ -49,10 +50,10 @@ func ProgressOf(desired state.Desired, observation state.Observation, d Decision
 			size = max(size, m.Agent.Etcd.DBSize)
 		}
 	}
-	if size == 0 && slices.ContainsFunc(p.Members, isLoadingDatabase) {
-		size = p.NewVolumeQuota
+	if size == 0 && slices.ContainsFunc(c.Members, isLoadingDatabase) {
+		size = c.NewVolumeQuota
 	}
-	position = append(position, p.catchUpIndexes())
+	position = append(position, catchUpIndexes(c))
 	return Progress{Position: fmt.Sprintln(position...), PatienceSeconds: min(minPatienceSeconds+size/slowBytesPerSecond, maxPatienceSeconds)}
 }
 
@@ -63,18 +64,18 @@ func isLoadingDatabase(m state.Member) bool {
 
 // isRequestedWait reports whether the user asked for the wait, with spec.paused, spec.quorumLoss.after, a limit on rollouts,
 // the grace period of a node drain, or a move that is only prepared.
-func (p *planner) isRequestedWait(d Decision) bool {
-	return d.Reason == reason.Paused || d.Reason == reason.RolloutQueued || d.Reason == reason.QuorumLost && p.AutoRecover && !p.QuorumLossTimedOut ||
-		d.Reason == reason.VolumeOnCordonedNode && slices.ContainsFunc(p.Members, state.Member.IsInGracePeriod) ||
-		d.Reason == reason.Moving && p.MovePhase() == state.MoveRehearsed
+func isRequestedWait(c *state.Cluster, d decision.Decision) bool {
+	return d.Reason == reason.Paused || d.Reason == reason.RolloutQueued || d.Reason == reason.QuorumLost && c.AutoRecover && !c.QuorumLossTimedOut ||
+		d.Reason == reason.VolumeOnCordonedNode && slices.ContainsFunc(c.Members, state.Member.IsInGracePeriod) ||
+		d.Reason == reason.Moving && c.MovePhase() == state.MoveRehearsed
 }
 
 // catchUpIndexes returns the applied indexes of the members that lag. While a voter is unhealthy, it omits the healthy
 // ones, because their lag under load is not what the cluster waits for.
-func (p *planner) catchUpIndexes() (indexes []uint64) {
-	allHealthy := p.CountHealthyVoters() == len(p.Voters())
-	for _, member := range p.ListedMembers() {
-		if member.IsRunning() && !p.IsCaughtUp(member) && (allHealthy || !member.Replica.IsHealthy()) {
+func catchUpIndexes(c *state.Cluster) (indexes []uint64) {
+	allHealthy := c.CountHealthyVoters() == len(c.Voters())
+	for _, member := range c.ListedMembers() {
+		if member.IsRunning() && !c.IsCaughtUp(member) && (allHealthy || !member.Replica.IsHealthy()) {
 			indexes = append(indexes, member.Replica.Agent.Etcd.AppliedIndex)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -19,7 +20,7 @@ func TestPatienceForADatabaseOfUnknownSize(t *testing.T) {
 		"another member knows the size": {[]state.Member{loading, running}, 310},
 		"no member loads a database":    {[]state.Member{waiting, {}}, 300},
 	} {
-		got := ProgressOf(state.Desired{NewVolumeQuota: 8 << 30}, state.Observation{Members: c.members}, Decision{Outcome: OutcomeWait})
+		got := ProgressOf(state.Desired{NewVolumeQuota: 8 << 30}, state.Observation{Members: c.members}, decision.Decision{Outcome: decision.OutcomeWait})
 		if got.PatienceSeconds != c.want {
 			t.Errorf("%s: got %d s, want %d", name, got.PatienceSeconds, c.want)
 		}

@@ -18,13 +18,14 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // decideAndCheckPurity calls Next on an observation and on a deep copy of it. It verifies that the decisions are equal
 // and complete, and that Next does not modify its input. Every story decides through it.
-func decideAndCheckPurity(t *testing.T, desired state.Desired, observation state.Observation) plan.Decision {
+func decideAndCheckPurity(t *testing.T, desired state.Desired, observation state.Observation) decision.Decision {
 	t.Helper()
 	clone := deepCopy(t, observation)
 	d := plan.Next(desired, observation)
@@ -34,7 +35,7 @@ func decideAndCheckPurity(t *testing.T, desired state.Desired, observation state
 	if diff := semanticDiff(d, plan.Next(desired, clone)); diff != "" {
 		t.Fatalf("Next decided differently on equal arguments:\n%s", diff)
 	}
-	if d.Rule == "" || d.Reason == "" || d.Message == "" || (d.Action != nil) != (d.Outcome == plan.OutcomeAct) {
+	if d.Rule == "" || d.Reason == "" || d.Message == "" || (d.Action != nil) != (d.Outcome == decision.OutcomeAct) {
 		t.Fatalf("a decision is incomplete: %+v", d)
 	}
 	requireFieldsMatchMessage(t, d)
@@ -50,7 +51,7 @@ func semanticDiff(a, b any) string {
 }
 
 // requireFieldsMatchMessage verifies that programs find the same advice in a decision's fields as people do in its message.
-func requireFieldsMatchMessage(t *testing.T, d plan.Decision) {
+func requireFieldsMatchMessage(t *testing.T, d decision.Decision) {
 	t.Helper()
 	pending := d.PendingApproval
 	if (pending != nil) != (d.Reason == reason.AwaitingApproval) || pending != nil && !strings.Contains(d.Message, "approve="+pending.Value()+".") {
@@ -85,16 +86,17 @@ func TestImports(t *testing.T) {
 	allowed := []string{
 		"cmp", "fmt", "maps", "slices", "strings",
 		"github.com/quorate/quorate/api/reason",
-		"github.com/quorate/quorate/internal/operator/plan/action",
-		"github.com/quorate/quorate/internal/operator/plan/list",
-		"github.com/quorate/quorate/internal/operator/plan/state",
 		"github.com/quorate/quorate/internal/member/memberapi",
 		"github.com/quorate/quorate/internal/lib/etcd",
 		"github.com/quorate/quorate/internal/lib/etcdsettings",
 		"github.com/quorate/quorate/internal/lib/timeline",
 	}
+	packages := []string{"action", "list", "state", "decision", "objects", "certificates", "membership", "rollout", "maintenance", "lifecycle", "recovery"}
+	for _, name := range packages {
+		allowed = append(allowed, "github.com/quorate/quorate/internal/operator/plan/"+name)
+	}
 	var files []string
-	for _, dir := range []string{".", "action", "list", "state", "../../../api/reason"} {
+	for _, dir := range append(packages, ".", "../../../api/reason") {
 		found, err := filepath.Glob(filepath.Join(dir, "*.go"))
 		if err != nil || len(found) == 0 {
 			t.Fatalf("no files in %s: %v", dir, err)

@@ -6,7 +6,12 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
+	"github.com/quorate/quorate/internal/operator/plan/maintenance"
+	"github.com/quorate/quorate/internal/operator/plan/membership"
+	"github.com/quorate/quorate/internal/operator/plan/objects"
+	"github.com/quorate/quorate/internal/operator/plan/rollout"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -15,30 +20,31 @@ import (
 
 // nextVoterToDrain returns the voter that is taken out of service next, or zero. It follows the order of the rules:
 // removal, defragmentation for a NOSPACE alarm, restart, requested and routine defragmentation.
-func (p *planner) nextVoterToDrain() etcd.MemberID {
-	if voter, _, ok := p.nextToRemove(); ok && p.replacementProblem(voter) == nil {
+func nextVoterToDrain(c *state.Cluster) etcd.MemberID {
+	if voter, _, ok := membership.NextToRemove(c); ok && objects.ReplacementProblem(c, voter) == nil {
 		return voter.Entry.ID
 	}
-	fragmented, _, needsDefragmentation := p.nextToDefragment()
-	if needsDefragmentation && len(p.NoSpaceAlarms()) > 0 && len(p.NotReadyVotersExcept(fragmented)) == 0 {
+	fragmented, _, needsDefragmentation := maintenance.NextToDefragment(c)
+	if needsDefragmentation && len(c.NoSpaceAlarms()) > 0 && len(c.NotReadyVotersExcept(fragmented)) == 0 {
 		return fragmented.Entry.ID
 	}
-	if voter, ok := p.nextToRestart(); ok {
+	if voter, ok := rollout.NextToRestart(c); ok {
 		return voter.Entry.ID
 	}
-	if voter, ok := p.nextToDefragmentOnRequest(); ok {
+	if voter, ok := maintenance.NextToDefragmentOnRequest(c); ok {
 		return voter.Entry.ID
 	}
-	if p.checkLastDefragmentations() != nil {
+	if maintenance.CheckLastDefragmentations(c) != nil {
 		return 0 // Defragmentation is blocked, so clients may return to all voters.
 	}
 	return fragmented.Entry.ID
 }
 
-// rejoinService adds all voters except nextToDrain back to the client Service, so that at most one is out of it at a time.
-func (p *planner) rejoinService(nextToDrain etcd.MemberID) *Decision {
+// rejoinService adds all voters except the next to be drained back to the client Service, so that at most one is out of it at a time.
+func rejoinService(c *state.Cluster) *decision.Decision {
+	nextToDrain := nextVoterToDrain(c)
 	var rejoining []state.Member
-	for _, voter := range p.Voters() {
+	for _, voter := range c.Voters() {
 		if voter.Replica != nil && voter.Entry.ID != nextToDrain && voter.Replica.ClientState != state.ClientsServed &&
 			voter.Replica.Pod == state.PodRunning && voter.Replica.CanAnswerClients() {
 			rejoining = append(rejoining, *voter.Replica)
@@ -48,5 +54,5 @@ func (p *planner) rejoinService(nextToDrain etcd.MemberID) *Decision {
 		return nil
 	}
 	names := state.MemberNames(rejoining)
-	return act(action.JoinService{Members: names}, reason.Repairing, fmt.Sprintf("Sending clients to %s again.", list.Join(names)))
+	return decision.Act(action.JoinService{Members: names}, reason.Repairing, fmt.Sprintf("Sending clients to %s again.", list.Join(names)))
 }

@@ -1,31 +1,23 @@
 package plan
 
 import (
-	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// RestoreProgress is the step of an EtcdRestore, as its status.progress shows it.
-type RestoreProgress struct {
-	Step string
-	// Percent is set for the step Starting, and Copy for the step Restoring.
-	Percent int
-	Copy    memberapi.Transfer
-}
-
 // RestoreProgressOf returns the progress of observation.RestoreRequest, which must not be complete.
-func RestoreProgressOf(desired state.Desired, observation state.Observation) RestoreProgress {
-	p := newPlanner(desired, observation)
-	switch record := p.Record.Restore; {
+func RestoreProgressOf(desired state.Desired, observation state.Observation) decision.RestoreProgress {
+	c := state.NewCluster(desired, observation)
+	switch record := c.Record.Restore; {
 	case !record.InProgress():
-		return RestoreProgress{Step: "Checking"}
-	case p.Record.Epoch < record.Epoch, record.FromSurvivor && record.ChosenSurvivor == 0:
-		return RestoreProgress{Step: "Stopping"}
-	case p.HasQuorum():
-		return RestoreProgress{Step: "Starting", Percent: min(100, 100*p.CountHealthyVoters()/p.Replicas)}
-	case !record.FromSurvivor && p.Record.Bootstrap != nil:
-		return RestoreProgress{Step: "Starting"}
+		return decision.RestoreProgress{Step: "Checking"}
+	case c.Record.Epoch < record.Epoch, record.FromSurvivor && record.ChosenSurvivor == 0:
+		return decision.RestoreProgress{Step: "Stopping"}
+	case c.HasQuorum():
+		return decision.RestoreProgress{Step: "Starting", Percent: min(100, 100*c.CountHealthyVoters()/c.Replicas)}
+	case !record.FromSurvivor && c.Record.Bootstrap != nil:
+		return decision.RestoreProgress{Step: "Starting"}
 	default:
-		return RestoreProgress{Step: "Restoring", Copy: p.SlowestUpload()}
+		return decision.RestoreProgress{Step: "Restoring", Copy: c.SlowestUpload()}
 	}
 }

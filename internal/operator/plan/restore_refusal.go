@@ -4,28 +4,28 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
+	"github.com/quorate/quorate/internal/operator/plan/lifecycle"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-const notFormedMessage = "The cluster has not formed, so it has no timeline to replace. To start a new cluster from a backup, use spec.bootstrap.restore."
-
 // RestoreRefusal returns the status of an EtcdRestore that state.Observation.JudgeRestore does not allow, and otherwise nil.
-func RestoreRefusal(o *state.Observation, request *state.RestoreRequest) *RestoreStatus {
+func RestoreRefusal(o *state.Observation, request *state.RestoreRequest) *decision.RestoreStatus {
 	switch o.JudgeRestore(request) {
 	case state.RestoreUndecided:
 		if o.TimelineToReplace() == 0 {
-			return &RestoreStatus{Reason: reason.Forming, Message: notFormedMessage}
+			return &decision.RestoreStatus{Reason: reason.Forming, Message: lifecycle.NotFormedMessage}
 		}
-		return &RestoreStatus{Reason: reason.Forming, Message: fmt.Sprintf(
+		return &decision.RestoreStatus{Reason: reason.Forming, Message: fmt.Sprintf(
 			"The cluster has not formed, and no volume is known to have timeline %s. If those volumes are lost, apply a new EtcdRestore with %s in its spec.",
 			request.ReplacesTimeline, replacesTimelineLine(o))}
 	case state.RestoreWithoutTimeline:
-		return &RestoreStatus{Blocked: true, Reason: reason.TimelineRequired, Message: "This EtcdRestore does not name the timeline that it replaces, " +
+		return &decision.RestoreStatus{Blocked: true, Reason: reason.TimelineRequired, Message: "This EtcdRestore does not name the timeline that it replaces, " +
 			"so nothing was changed. To replace the data that the cluster has now, add " + replacesTimelineLine(o) + " to its spec."}
 	case state.RestoreOfOtherTimeline:
 		return otherTimelineStatus(o, request)
 	case state.RestoreUnneeded:
-		return &RestoreStatus{Blocked: true, Failed: true, Reason: reason.QuorumAvailable, Message: "The cluster had a quorum, so no recovery was needed. " +
+		return &decision.RestoreStatus{Blocked: true, Failed: true, Reason: reason.QuorumAvailable, Message: "The cluster had a quorum, so no recovery was needed. " +
 			"This EtcdRestore will not run, even if quorum is lost later. Delete it, also from git."}
 	default:
 		return nil
@@ -34,9 +34,9 @@ func RestoreRefusal(o *state.Observation, request *state.RestoreRequest) *Restor
 
 // otherTimelineStatus tells an EtcdRestore that made the current timeline from one that is outdated. A copy of the
 // former is not complete, because it may name another backup than the original.
-func otherTimelineStatus(o *state.Observation, request *state.RestoreRequest) *RestoreStatus {
+func otherTimelineStatus(o *state.Observation, request *state.RestoreRequest) *decision.RestoreStatus {
 	current := o.KnownTimeline()
-	status := &RestoreStatus{Blocked: true, Failed: true, Reason: reason.TimelineMismatch}
+	status := &decision.RestoreStatus{Blocked: true, Failed: true, Reason: reason.TimelineMismatch}
 	cause := fmt.Sprintf("spec.replacesTimeline is %s, but the cluster is on timeline %s.", request.ReplacesTimeline, o.Record.ClusterID)
 	switch {
 	case current == nil:

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/sim"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/status/invariant"
@@ -17,7 +18,7 @@ import (
 
 // requireConsistentStatus verifies that the statuses after a decision do not contradict themselves, and that their
 // messages have the right form.
-func requireConsistentStatus(t *testing.T, desired state.Desired, o state.Observation, d plan.Decision) {
+func requireConsistentStatus(t *testing.T, desired state.Desired, o state.Observation, d decision.Decision) {
 	t.Helper()
 	// Most stories have no image and no expiry.
 	o.Image.Current, o.Image.Desired = cmp.Or(o.Image.Current, "member:v1"), cmp.Or(o.Image.Desired, "member:v1")

@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/sim"
 	"github.com/quorate/quorate/internal/operator/status/invariant"
 	_ "github.com/quorate/quorate/test/fixedreleases"
@@ -21,7 +22,7 @@ import (
 //	new [replicas=3] [until=Action] [formed]
 //	                          start with a cluster that was just applied, whose next
 //	                          action is the named one, or that is in a steady state
-//	next                      print the next decision
+//	next                      print the next d
 //	run [until=Action]        decide and act until no action is left, or stop before
 //	                          the named action
 //	do                        perform the next action
@@ -56,10 +57,10 @@ func TestStories(t *testing.T) {
 				s.Do(s.decide().Action)
 				return ""
 			case "partly":
-				decision := s.decide()
-				s.Do(decision.Action, membersArg(t, d)...)
+				next := s.decide()
+				s.Do(next.Action, membersArg(t, d)...)
 				s.Settle()
-				return formatDecision(decision) + "(only " + strings.Join(membersArg(t, d), ", ") + "; then the operator dies)\n"
+				return formatDecision(next) + "(only " + strings.Join(membersArg(t, d), ", ") + "; then the operator dies)\n"
 			case "show":
 				return s.Show()
 			case "progress":
@@ -85,7 +86,7 @@ func newStory(t *testing.T, d *datadriven.TestData) *story {
 	s := &story{sim.NewStory(replicas), t}
 	if d.HasArg("formed") || d.HasArg("until") {
 		s.run(untilArg(t, d))
-		if last := s.decide(); last.Outcome != plan.OutcomeSteady && (untilArg(t, d) == "" || action.Describe(last.Action).Name != untilArg(t, d)) {
+		if last := s.decide(); last.Outcome != decision.OutcomeSteady && (untilArg(t, d) == "" || action.Describe(last.Action).Name != untilArg(t, d)) {
 			d.Fatalf(t, "the setup ended with an unexpected decision: %s", formatDecision(last))
 		}
 	}
@@ -109,7 +110,7 @@ func membersArg(t *testing.T, d *datadriven.TestData) []string {
 }
 
 // decide hides an EtcdRestore that is not allowed, as package observe does.
-func (s *story) decide() plan.Decision {
+func (s *story) decide() decision.Decision {
 	o := s.Observe()
 	if o.RestoreRequest != nil && plan.RestoreRefusal(&o, o.RestoreRequest) != nil {
 		o.RestoreRequest = nil
@@ -137,7 +138,7 @@ func (s *story) formatRestoreStatus() string {
 // runRestoreSteps acts until the EtcdRestore is complete, and returns each change of its progress.
 func (s *story) runRestoreSteps() string {
 	var steps []string
-	for s.Observe().RestoreRequest != nil && s.decide().Outcome == plan.OutcomeAct && len(steps) < 40 {
+	for s.Observe().RestoreRequest != nil && s.decide().Outcome == decision.OutcomeAct && len(steps) < 40 {
 		progress := plan.RestoreProgressOf(s.Desired(), s.Observe())
 		percent := int64(progress.Percent) + 100*progress.Copy.Bytes/max(1, progress.Copy.TotalBytes)
 		steps = append(steps, fmt.Sprintf("%s %d%%", progress.Step, percent))
@@ -153,7 +154,7 @@ func (s *story) run(stopBefore string) string {
 	for range 40 {
 		d := s.decide()
 		out.WriteString(formatDecision(d))
-		if d.Outcome != plan.OutcomeAct {
+		if d.Outcome != decision.OutcomeAct {
 			return out.String()
 		}
 		if action.Describe(d.Action).Name == stopBefore {
@@ -170,7 +171,7 @@ func (s *story) run(stopBefore string) string {
 }
 
 // formatDecision prints the outcome, rule, reason and action on one line, and the message on the next.
-func formatDecision(d plan.Decision) string {
+func formatDecision(d decision.Decision) string {
 	head := fmt.Sprintf("%s %s/%s", d.Outcome, d.Rule, d.Reason)
 	if d.Action != nil {
 		head += ": " + action.Describe(d.Action).String()

@@ -9,8 +9,8 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -55,7 +55,7 @@ func (v View) describeIssuance() (reason.Reason, string) {
 		return reason.Paused, v.describePendingCertificates() + ", and spec.paused is true."
 	case v.Observation.RejectedActions[action.Describe(action.IssueCertificates{}).Name].Failed():
 		return reason.Forbidden, v.describePendingCertificates() + ", and Kubernetes refuses that. See condition Stalled."
-	case v.Decision.Outcome == plan.OutcomeBlocked:
+	case v.Decision.Outcome == decision.OutcomeBlocked:
 		return v.Decision.Reason, v.describePendingCertificates() + ", but Quorate cannot continue. See condition Stalled."
 	}
 	return reason.IssuingCertificates, "Certificates are being issued."

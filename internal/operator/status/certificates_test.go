@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/reason"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -31,7 +31,7 @@ func TestLostAuthorityIsBeingReplaced(t *testing.T) {
 // TestCertificatesOfAStalledCluster verifies that the message refers to Stalled when a name conflict keeps the planner
 // from issuing certificates.
 func TestCertificatesOfAStalledCluster(t *testing.T) {
-	v := View{Decision: plan.Decision{Outcome: plan.OutcomeBlocked, Reason: reason.NameTaken}}
+	v := View{Decision: decision.Decision{Outcome: decision.OutcomeBlocked, Reason: reason.NameTaken}}
 	v.Observation.Certificates.SecretsToIssue = []string{"demo-member-tls"}
 	if got := certificatesValidCondition(v).Message; !strings.HasSuffix(got, "See condition Stalled.") {
 		t.Errorf("the message is %q", got)

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -158,7 +158,7 @@ func (v View) explainFailedQuorumRead() (_ metav1.ConditionStatus, conditionReas
 	case d.Reason == reason.StoppingForRestore:
 		return metav1.ConditionFalse, string(d.Reason), "The members stop for a restore."
 	case d.Reason == reason.MembersUnreachable, v.cluster().HasHealthyMajority():
-	case d.Reason == reason.QuorumLost, d.Reason == reason.LogCrashesEtcd, d.Phase == plan.PhaseRecovery:
+	case d.Reason == reason.QuorumLost, d.Reason == reason.LogCrashesEtcd, d.Phase == decision.PhaseRecovery:
 		return metav1.ConditionFalse, string(reason.QuorumLost), "etcd answers no linearizable read: " + cause + "."
 	case !v.hasRunningPods():
 		return metav1.ConditionFalse, string(d.Reason), "No member runs."
@@ -191,7 +191,7 @@ func progressingCondition(v View) metav1.Condition {
 		Type: v1alpha1.ConditionProgressing, Status: metav1.ConditionFalse, Reason: string(v.Decision.Reason), Message: "No changes are under way.",
 	}
 	idle := v.Decision.Reason == reason.Paused || v.Decision.Reason == reason.Deleting
-	if !v.Failure.Failed() && !idle && !v.NoProgress && (v.Decision.Outcome == plan.OutcomeAct || v.Decision.Outcome == plan.OutcomeWait) {
+	if !v.Failure.Failed() && !idle && !v.NoProgress && (v.Decision.Outcome == decision.OutcomeAct || v.Decision.Outcome == decision.OutcomeWait) {
 		c.Status, c.Message = metav1.ConditionTrue, "Quorate is changing the cluster, or is waiting. See condition Ready."
 	}
 	return c
@@ -208,7 +208,7 @@ func stalledCondition(v View, previous []metav1.Condition) metav1.Condition {
 		if old := meta.FindStatusCondition(previous, v1alpha1.ConditionReady); c.Reason != string(reason.ActionFailed) || old != nil && old.Reason == c.Reason {
 			c.Status = metav1.ConditionTrue
 		}
-	case v.Decision.Outcome == plan.OutcomeBlocked:
+	case v.Decision.Outcome == decision.OutcomeBlocked:
 		c.Status, c.Message = metav1.ConditionTrue, v.Decision.Message
 	case v.NoProgress:
 		c.Status, c.Reason = metav1.ConditionTrue, string(reason.NoProgress)
@@ -219,11 +219,11 @@ func stalledCondition(v View, previous []metav1.Condition) metav1.Condition {
 		c.Message = "etcd still accepts writes. Do what condition Ready says before the database is full."
 	case v.Decision.Reason == reason.Paused:
 		c.Message = "Quorate repairs nothing while spec.paused is true."
-	case v.Decision.Outcome == plan.OutcomeWait && slices.ContainsFunc(v.Observation.Members, func(m state.Member) bool { return m.Problem != nil }):
+	case v.Decision.Outcome == decision.OutcomeWait && slices.ContainsFunc(v.Observation.Members, func(m state.Member) bool { return m.Problem != nil }):
 		c.Message = "A pod has a problem that may be temporary. If it stays, do what condition Ready says."
-	case v.Decision.Outcome == plan.OutcomeWait: // This includes an action that is refused for now, and may be refused for ever.
+	case v.Decision.Outcome == decision.OutcomeWait: // This includes an action that is refused for now, and may be refused for ever.
 		c.Message = "Quorate is waiting. If this lasts, see condition Ready."
-	case v.Decision.Outcome == plan.OutcomeAct:
+	case v.Decision.Outcome == decision.OutcomeAct:
 		c.Message = "Quorate is working. Condition Ready shows the current step."
 	}
 	return c

@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/backups/series"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -58,28 +59,28 @@ func TestClusterHealthInTools(t *testing.T) {
 	hibernated := func(v *View) { noQuorum(v); v.Desired.Hibernated, v.Observation.Members = true, nil }
 	for name, c := range map[string]struct {
 		change  func(*View)
-		outcome plan.Outcome
+		outcome decision.Outcome
 		reason  reason.Reason
 		want    toolHealth
 	}{
-		"ready":                 {unchanged, plan.OutcomeSteady, "Ready", healthy},
-		"failed backup":         {func(v *View) { v.Backups.State = series.HealthFailed }, plan.OutcomeSteady, "Ready", healthy},
-		"forming":               {func(v *View) { v.Observation = state.Observation{} }, plan.OutcomeWait, reason.Forming, progressing},
-		"awaiting approval":     {outdated, plan.OutcomeBlocked, reason.AwaitingApproval, toolHealth{"Suspended", kstatus.FailedStatus}},
-		"hibernating":           {hibernated, plan.OutcomeWait, reason.Hibernating, progressing},
-		"hibernated":            {hibernated, plan.OutcomeSteady, reason.Hibernated, toolHealth{"Suspended", kstatus.InProgressStatus}},
-		"waking":                {noQuorum, plan.OutcomeWait, reason.Waking, progressing},
-		"stopped for a restore": {noQuorum, plan.OutcomeWait, reason.StoppingForRestore, progressing},
-		"paused":                {unchanged, plan.OutcomeWait, reason.Paused, suspended},
-		"paused without quorum": {noQuorum, plan.OutcomeWait, reason.Paused, degraded},
-		"quorum may return":     {noQuorum, plan.OutcomeWait, reason.QuorumLost, toolHealth{"Degraded", kstatus.InProgressStatus}},
-		"quorum cannot return":  {noQuorum, plan.OutcomeBlocked, reason.QuorumLost, degraded},
-		"unreachable":           {noQuorum, plan.OutcomeWait, reason.MembersUnreachable, toolHealth{"Degraded", kstatus.InProgressStatus}},
-		"serving, but stalled":  {unchanged, plan.OutcomeBlocked, reason.CertificateAuthorityLost, degraded},
+		"ready":                 {unchanged, decision.OutcomeSteady, "Ready", healthy},
+		"failed backup":         {func(v *View) { v.Backups.State = series.HealthFailed }, decision.OutcomeSteady, "Ready", healthy},
+		"forming":               {func(v *View) { v.Observation = state.Observation{} }, decision.OutcomeWait, reason.Forming, progressing},
+		"awaiting approval":     {outdated, decision.OutcomeBlocked, reason.AwaitingApproval, toolHealth{"Suspended", kstatus.FailedStatus}},
+		"hibernating":           {hibernated, decision.OutcomeWait, reason.Hibernating, progressing},
+		"hibernated":            {hibernated, decision.OutcomeSteady, reason.Hibernated, toolHealth{"Suspended", kstatus.InProgressStatus}},
+		"waking":                {noQuorum, decision.OutcomeWait, reason.Waking, progressing},
+		"stopped for a restore": {noQuorum, decision.OutcomeWait, reason.StoppingForRestore, progressing},
+		"paused":                {unchanged, decision.OutcomeWait, reason.Paused, suspended},
+		"paused without quorum": {noQuorum, decision.OutcomeWait, reason.Paused, degraded},
+		"quorum may return":     {noQuorum, decision.OutcomeWait, reason.QuorumLost, toolHealth{"Degraded", kstatus.InProgressStatus}},
+		"quorum cannot return":  {noQuorum, decision.OutcomeBlocked, reason.QuorumLost, degraded},
+		"unreachable":           {noQuorum, decision.OutcomeWait, reason.MembersUnreachable, toolHealth{"Degraded", kstatus.InProgressStatus}},
+		"serving, but stalled":  {unchanged, decision.OutcomeBlocked, reason.CertificateAuthorityLost, degraded},
 	} {
 		const url = "https://demo-0:2380"
 		report := &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{MemberID: 0xa0, Ready: true}}
-		v := View{Generation: 1, Desired: state.Desired{Replicas: 1}, Decision: plan.Decision{Outcome: c.outcome, Reason: c.reason}}
+		v := View{Generation: 1, Desired: state.Desired{Replicas: 1}, Decision: decision.Decision{Outcome: c.outcome, Reason: c.reason}}
 		v.Observation = state.Observation{
 			Record:  state.Record{ClusterID: 0xc1},
 			Members: []state.Member{{Name: "demo-0", PeerURL: url, Pod: state.PodRunning, Ready: true, Agent: report}},
@@ -93,17 +94,17 @@ func TestClusterHealthInTools(t *testing.T) {
 func TestRestoreHealthInTools(t *testing.T) {
 	blockedDryRun := toolHealth{"Degraded", kstatus.CurrentStatus}
 	for _, c := range []struct {
-		progress     plan.RestoreStatus
+		progress     decision.RestoreStatus
 		first, later toolHealth
 	}{
 		{plan.RestoreComplete(false), healthy, healthy},
-		{plan.RestoreStatus{Reason: reason.TimelineRequired, Blocked: true}, degraded, degraded},
-		{plan.RestoreStatus{Reason: reason.TimelineMismatch, Blocked: true, Failed: true}, degraded, degraded},
-		{plan.RestoreStatus{Reason: reason.VerifyingBackup}, progressing, progressing},
-		{plan.RestoreStatus{Reason: reason.SecretInvalid, Blocked: true}, degraded, degraded},
-		{plan.RestoreStatus{Reason: reason.ClusterNotFound}, progressing, degraded},
-		{plan.RestoreStatus{Reason: reason.DryRun}, healthy, healthy},
-		{plan.RestoreStatus{Reason: reason.DryRunBlocked}, blockedDryRun, blockedDryRun},
+		{decision.RestoreStatus{Reason: reason.TimelineRequired, Blocked: true}, degraded, degraded},
+		{decision.RestoreStatus{Reason: reason.TimelineMismatch, Blocked: true, Failed: true}, degraded, degraded},
+		{decision.RestoreStatus{Reason: reason.VerifyingBackup}, progressing, progressing},
+		{decision.RestoreStatus{Reason: reason.SecretInvalid, Blocked: true}, degraded, degraded},
+		{decision.RestoreStatus{Reason: reason.ClusterNotFound}, progressing, degraded},
+		{decision.RestoreStatus{Reason: reason.DryRun}, healthy, healthy},
+		{decision.RestoreStatus{Reason: reason.DryRunBlocked}, blockedDryRun, blockedDryRun},
 	} {
 		r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Generation: 1}}
 		r.Status = ForRestore(r, nil, c.progress, firstObserved)

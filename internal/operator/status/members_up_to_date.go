@@ -10,8 +10,8 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/list"
+	"github.com/quorate/quorate/internal/operator/plan/rollout"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -40,7 +40,7 @@ func membersUpToDateCondition(v View) metav1.Condition {
 	image, outdated := o.Image, OutdatedMembers(o)
 	why, agents := describeAgents(outdated, o.OperatorVersion)
 	status, message := metav1.ConditionFalse, ""
-	switch cause := plan.ExplainUnusableImage(o); {
+	switch cause := rollout.ExplainUnusableImage(o); {
 	case cause != "":
 		why, message = reason.MemberImageUnusable, fmt.Sprintf("The member image %s cannot be used, because %s. "+
 			"This release of Quorate publishes images for spec.version %s. If that field names a line, a restart takes its newest patch. "+
@@ -55,7 +55,7 @@ func membersUpToDateCondition(v View) metav1.Condition {
 		}
 	case !o.WasFormed():
 		status, why, message = metav1.ConditionUnknown, reason.Forming, "The cluster is not formed yet."
-	case plan.CannotPullOperatorImage(o):
+	case rollout.CannotPullOperatorImage(o):
 		why, message = reason.MemberImageUnusable, fmt.Sprintf("%sThe member image %s cannot be pulled. See condition Ready.", agents, image.Desired)
 	case len(outdated) == 0:
 		status, why, message = metav1.ConditionTrue, reason.AgentsCurrent, fmt.Sprintf("The member image is %s.", image.Current)

@@ -12,11 +12,12 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // ForRestore returns the status of an EtcdRestore. cluster is nil if the EtcdCluster does not exist.
-func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.RestoreStatus, now metav1.Time) v1alpha1.EtcdRestoreStatus {
+func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s decision.RestoreStatus, now metav1.Time) v1alpha1.EtcdRestoreStatus {
 	out := *r.Status.DeepCopy()
 	if s.Reason == reason.MembersUnreachable && hasDryRunResult(r) { // GitOps tools would show the finished dry run as progressing at each restart of a member.
 		return out
@@ -79,7 +80,7 @@ func toRestorePoint(p *state.RestorePoint) *v1alpha1.RestorePoint {
 }
 
 // CompletedRestore returns the result of the EtcdRestore whose record is complete.
-func CompletedRestore(record *v1alpha1.RestoreRecord) plan.RestoreStatus {
+func CompletedRestore(record *v1alpha1.RestoreRecord) decision.RestoreStatus {
 	s := plan.RestoreComplete(record.OriginUnchecked)
 	switch p := record.Reached; {
 	case p == nil:

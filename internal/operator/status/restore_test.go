@@ -8,20 +8,20 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 )
 
 // TestDryRunIsNeitherStalledNorReconciling verifies that the result of a dry run removes both conditions, even if the
 // restore could not start. Flux and Helm would otherwise fail or keep waiting.
 func TestDryRunIsNeitherStalledNorReconciling(t *testing.T) {
-	for _, result := range []plan.RestoreStatus{
+	for _, result := range []decision.RestoreStatus{
 		{Reason: reason.DryRun},
 		{Reason: reason.DryRunBlocked},
 		{Reason: reason.DryRunBlocked, Blocked: true},
 	} {
 		for previousType, blocked := range map[string]bool{v1alpha1.ConditionReconciling: false, v1alpha1.ConditionStalled: true} {
 			r := &v1alpha1.EtcdRestore{}
-			r.Status = ForRestore(r, nil, plan.RestoreStatus{Reason: reason.BackupMissing, Blocked: blocked}, metav1.Now())
+			r.Status = ForRestore(r, nil, decision.RestoreStatus{Reason: reason.BackupMissing, Blocked: blocked}, metav1.Now())
 			if !meta.IsStatusConditionTrue(r.Status.Conditions, previousType) {
 				t.Fatalf("got conditions %+v, want %s=True", r.Status.Conditions, previousType)
 			}

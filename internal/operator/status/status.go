@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/backups/series"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -20,7 +20,7 @@ type View struct {
 	Generation  int64
 	Desired     state.Desired
 	Observation state.Observation
-	Decision    plan.Decision
+	Decision    decision.Decision
 	// Backups is the health of the cluster's backups.
 	Backups series.Health
 	// OldNamesProblem is the message of the condition OldNamesBroken, or empty.

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -85,7 +85,7 @@ func TestQuorumCountsVotersOnNewPVCs(t *testing.T) {
 
 // TestPauseHidesNoLostAuthority verifies that a lost CA sets Stalled even while the cluster is paused.
 func TestPauseHidesNoLostAuthority(t *testing.T) {
-	v := View{Decision: plan.Decision{Outcome: plan.OutcomeWait, Reason: reason.Paused}, Observation: state.Observation{
+	v := View{Decision: decision.Decision{Outcome: decision.OutcomeWait, Reason: reason.Paused}, Observation: state.Observation{
 		Record:       state.Record{ClusterID: 0xc1},
 		Etcd:         state.EtcdView{QuorumReadOK: true, ClusterID: 0xc1},
 		Certificates: state.Certificates{LostCAs: []string{"demo-peer-ca"}},

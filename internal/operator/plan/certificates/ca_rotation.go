@@ -1,4 +1,4 @@
-package plan
+package certificates
 
 import (
 	"fmt"
@@ -6,63 +6,64 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// finishRotationStep completes an interrupted step of a CA rotation before its partial result is distributed.
+// FinishRotationStep completes an interrupted step of a CA rotation before its partial result is distributed.
 // Otherwise, the members would restart once for each part.
-func finishRotationStep(p *planner) *Decision {
-	rotation := p.Certificates.Rotation
-	if rotation == nil || !rotation.StepInterrupted || !p.WasFormed() || len(p.Certificates.MismatchedSecrets) > 0 {
+func FinishRotationStep(c *state.Cluster) *decision.Decision {
+	rotation := c.Certificates.Rotation
+	if rotation == nil || !rotation.StepInterrupted || !c.WasFormed() || len(c.Certificates.MismatchedSecrets) > 0 {
 		return nil
 	}
-	if slices.ContainsFunc(p.Voters(), func(l state.ListedMember) bool { return l.Replica == nil || l.Replica.Trust != state.TrustLoaded }) {
+	if slices.ContainsFunc(c.Voters(), func(l state.ListedMember) bool { return l.Replica == nil || l.Replica.Trust != state.TrustLoaded }) {
 		return nil
 	}
-	return act(action.RotateAuthorities{Name: rotation.Name, From: rotation.Stage}, reason.RotatingCertificateAuthorities, rotationStepMessage(rotation))
+	return decision.Act(action.RotateAuthorities{Name: rotation.Name, From: rotation.Stage}, reason.RotatingCertificateAuthorities, rotationStepMessage(rotation))
 }
 
-// rotateCAs replaces the CAs in three stages: the new CAs are trusted in addition to the old ones, then they sign,
+// RotateCAs replaces the CAs in three stages: the new CAs are trusted in addition to the old ones, then they sign,
 // then only they are trusted. A stage starts once every member has loaded the previous one. The rollout rule performs
 // the restarts.
-func rotateCAs(p *planner) *Decision {
-	rotation := p.Certificates.Rotation
-	if rotation == nil || !p.WasFormed() || len(p.Certificates.MismatchedSecrets) > 0 || rotation.Stage == state.RotationComplete {
+func RotateCAs(c *state.Cluster) *decision.Decision {
+	rotation := c.Certificates.Rotation
+	if rotation == nil || !c.WasFormed() || len(c.Certificates.MismatchedSecrets) > 0 || rotation.Stage == state.RotationComplete {
 		return nil // A mismatched Secret is not updated, so the members would never receive the next stage.
 	}
-	if learners := p.Learners(); len(learners) > 0 {
+	if learners := c.Learners(); len(learners) > 0 {
 		return nil // The learner must finish joining first.
 	}
-	if notReady := p.NotReadyVotersExcept(state.ListedMember{}); len(notReady) > 0 {
-		return awaitListed(notReady, reason.RotatingCertificateAuthorities, fmt.Sprintf(
+	if notReady := c.NotReadyVotersExcept(state.ListedMember{}); len(notReady) > 0 {
+		return decision.AwaitListed(notReady, reason.RotatingCertificateAuthorities, fmt.Sprintf(
 			"The certificate authorities are replaced (%s) once every voter is healthy and has caught up. Waiting for %s.",
-			rotation.Name, p.ExplainNotReady(notReady)))
+			rotation.Name, c.ExplainNotReady(notReady)))
 	}
-	for _, voter := range p.Voters() {
+	for _, voter := range c.Voters() {
 		if voter.Replica.Trust == "" {
-			return blocked(reason.RotatingCertificateAuthorities, fmt.Sprintf(
+			return decision.Blocked(reason.RotatingCertificateAuthorities, fmt.Sprintf(
 				"The certificate authorities cannot be replaced yet (%s): %s does not report which authorities it trusts. "+
 					"Restart it: kubectl delete pod %s.",
 				rotation.Name, voter, voter.Replica.Name))
 		}
 	}
 	if rotation.Stage != state.RotationNotStarted {
-		for _, voter := range p.Voters() {
+		for _, voter := range c.Voters() {
 			if voter.Replica.Trust != state.TrustLoaded {
-				return wait(reason.RotatingCertificateAuthorities, fmt.Sprintf(
+				return decision.Wait(reason.RotatingCertificateAuthorities, fmt.Sprintf(
 					"The certificate authorities are being replaced (rotate-ca=%s). "+
 						"Waiting until the kubelet has updated the CA bundle of %s, which takes up to two minutes.",
 					rotation.Name, voter))
 			}
 		}
 	}
-	if d := p.awaitUserSecrets(rotation); d != nil {
+	if d := awaitUserSecrets(c, rotation); d != nil {
 		return d
 	}
 	if rotation.GracePeriodEnd != "" {
 		return nil // The conditions report the grace period.
 	}
-	return act(action.RotateAuthorities{Name: rotation.Name, From: rotation.Stage}, reason.RotatingCertificateAuthorities, rotationStepMessage(rotation))
+	return decision.Act(action.RotateAuthorities{Name: rotation.Name, From: rotation.Stage}, reason.RotatingCertificateAuthorities, rotationStepMessage(rotation))
 }
 
 func rotationStepMessage(rotation *state.Rotation) string {

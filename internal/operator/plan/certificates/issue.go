@@ -1,4 +1,4 @@
-package plan
+package certificates
 
 import (
 	"fmt"
@@ -7,61 +7,62 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // areCAsInUse reports whether clients may already trust the cluster's CAs. That includes an in-place restore, although
 // no cluster has formed on the new volumes yet.
-func (p *planner) areCAsInUse() bool {
-	return p.WasFormed() || p.Record.Restore.InProgress() || len(p.SupersededPVCsWithData()) > 0
+func areCAsInUse(c *state.Cluster) bool {
+	return c.WasFormed() || c.Record.Restore.InProgress() || len(c.SupersededPVCsWithData()) > 0
 }
 
-// issueCertificates issues the certificates that are missing or due for renewal. It creates a CA only if the cluster
+// IssueCertificates issues the certificates that are missing or due for renewal. It creates a CA only if the cluster
 // has never formed on any of its volumes, because a second CA would lock out every client and peer.
-func issueCertificates(p *planner) *Decision {
-	lostCAs := p.Certificates.LostCAs
-	if len(lostCAs) > 0 && p.areCAsInUse() {
-		certs := p.Certificates
+func IssueCertificates(c *state.Cluster) *decision.Decision {
+	lostCAs := c.Certificates.LostCAs
+	if len(lostCAs) > 0 && areCAsInUse(c) {
+		certs := c.Certificates
 		switch beingReplaced := certs.Rotation.InProgress() && !certs.OperatorLockedOut && !certs.MemberCertsLost; {
-		case beingReplaced, p.Etcd.QuorumReadOK:
-		case p.Hibernated && p.StatefulSetReplicas > 0 && !p.isHibernationDelayed():
+		case beingReplaced, c.Etcd.QuorumReadOK:
+		case c.Hibernated && c.StatefulSetReplicas > 0 && !c.IsHibernationDelayed():
 			return nil // Let the hibernation stop the pods first.
 		case certs.OperatorLockedOut:
-			return reportOperatorLockedOut(p)
+			return reportOperatorLockedOut(c)
 		case certs.MemberCertsLost:
-			return reportMissingCertificates(p)
+			return ReportMissingCertificates(c)
 		}
 		lostCAs = nil // Issue only the certificates that the remaining CAs can sign.
 	}
-	secrets := slices.Concat(lostCAs, p.Certificates.SecretsToIssue, p.Certificates.CAsWithWrongOwner)
-	if !p.areCAsInUse() {
-		secrets = append(secrets, p.Certificates.MismatchedSecrets...)
+	secrets := slices.Concat(lostCAs, c.Certificates.SecretsToIssue, c.Certificates.CAsWithWrongOwner)
+	if !areCAsInUse(c) {
+		secrets = append(secrets, c.Certificates.MismatchedSecrets...)
 	}
 	if len(secrets) == 0 {
 		return nil
 	}
-	stillValid := p.IsFormed() && p.Certificates.StillValid && len(secrets) == len(p.Certificates.SecretsToIssue)+len(p.Certificates.CAsWithWrongOwner)
-	return act(action.IssueCertificates{Secrets: secrets, StillValid: stillValid}, reason.IssuingCertificates,
+	stillValid := c.IsFormed() && c.Certificates.StillValid && len(secrets) == len(c.Certificates.SecretsToIssue)+len(c.Certificates.CAsWithWrongOwner)
+	return decision.Act(action.IssueCertificates{Secrets: secrets, StillValid: stillValid}, reason.IssuingCertificates,
 		fmt.Sprintf("Issuing %s.", strings.Join(secrets, ", ")))
 }
 
-// reportRejectedRenewal reports that the API server rejects the renewal of certificates that expire soon.
-func reportRejectedRenewal(p *planner) *Decision {
-	if len(p.Certificates.SecretsToIssue)+len(p.Certificates.CAsWithWrongOwner) == 0 {
+// ReportRejectedRenewal reports that the API server rejects the renewal of certificates that expire soon.
+func ReportRejectedRenewal(c *state.Cluster) *decision.Decision {
+	if len(c.Certificates.SecretsToIssue)+len(c.Certificates.CAsWithWrongOwner) == 0 {
 		return nil
 	}
-	return p.reportRejection(action.IssueCertificates{},
-		fmt.Sprintf("The certificates cannot be renewed, and the first expires %s", p.Certificates.EarliestExpiry))
+	return decision.ReportRejection(c, action.IssueCertificates{},
+		fmt.Sprintf("The certificates cannot be renewed, and the first expires %s", c.Certificates.EarliestExpiry))
 }
 
 // renewalAdvice explains how to recover when certificates are lost together with their CA. firstSteps is empty, or
 // ends in ", ".
-func (p *planner) renewalAdvice(firstSteps string) string {
-	if !p.Certificates.Rotation.InProgress() {
+func renewalAdvice(c *state.Cluster, firstSteps string) string {
+	if !c.Certificates.Rotation.InProgress() {
 		firstSteps += "annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>, "
 	}
-	if p.HasDataOnDeletedPVCs() { // Hibernation does not stop these pods.
+	if c.HasDataOnDeletedPVCs() { // Hibernation does not stop these pods.
 		return "Restore the Secrets from a backup of the namespace, and Quorate moves the data to new volumes. " +
 			"If there is none, first set the reclaim policy of the members' PersistentVolumes to Retain. Only then " + firstSteps +
 			"set spec.hibernated to true, scale the StatefulSet to 0, bind the volumes again, and wake the cluster. " +
@@ -73,55 +74,55 @@ func (p *planner) renewalAdvice(firstSteps string) string {
 }
 
 // reportOperatorLockedOut reports that the operator has lost its certificate, and can no longer manage the cluster.
-func reportOperatorLockedOut(p *planner) *Decision {
-	return blocked(reason.CertificateAuthorityLost, fmt.Sprintf(
+func reportOperatorLockedOut(c *state.Cluster) *decision.Decision {
+	return decision.Blocked(reason.CertificateAuthorityLost, fmt.Sprintf(
 		"The operator's certificate is lost, and so is the certificate authority in Secret %s that could sign a new one. %s %s",
-		list.JoinQuoted(p.Certificates.LostCAs), p.stillServingNote("the operator cannot reach them"), p.renewalAdvice("")))
+		list.JoinQuoted(c.Certificates.LostCAs), stillServingNote(c, "the operator cannot reach them"), renewalAdvice(c, "")))
 }
 
 // stillServingNote returns a sentence that running members keep serving with the given limitation, or that no member runs.
-func (p *planner) stillServingNote(limitation string) string {
-	if !slices.ContainsFunc(p.Members, func(m state.Member) bool { return m.Pod == state.PodRunning }) {
+func stillServingNote(c *state.Cluster, limitation string) string {
+	if !slices.ContainsFunc(c.Members, func(m state.Member) bool { return m.Pod == state.PodRunning }) {
 		return "No member runs."
 	}
 	return fmt.Sprintf("Running members keep serving, but %s.", limitation)
 }
 
-// reportMissingCertificates blocks if a new or restarted pod would have no usable certificates. This keeps the later
+// ReportMissingCertificates blocks if a new or restarted pod would have no usable certificates. This keeps the later
 // rules from restarting or adding a member, so the current members keep running.
-func reportMissingCertificates(p *planner) *Decision {
-	if p.usesMismatchedCerts() && slices.ContainsFunc(p.Members, state.Member.HasOutdatedCertificates) {
-		return p.reportCAMismatch() // If only the CA was replaced, no member has outdated certificates, and all can still start.
+func ReportMissingCertificates(c *state.Cluster) *decision.Decision {
+	if usesMismatchedCerts(c) && slices.ContainsFunc(c.Members, state.Member.HasOutdatedCertificates) {
+		return reportCAMismatch(c) // If only the CA was replaced, no member has outdated certificates, and all can still start.
 	}
-	if !p.Certificates.MemberCertsLost || len(p.Certificates.LostCAs) == 0 || !p.areCAsInUse() {
+	if !c.Certificates.MemberCertsLost || len(c.Certificates.LostCAs) == 0 || !areCAsInUse(c) {
 		return nil
 	}
-	return blocked(reason.CertificateAuthorityLost, fmt.Sprintf(
+	return decision.Blocked(reason.CertificateAuthorityLost, fmt.Sprintf(
 		"The members' certificates are lost, and so is the certificate authority in Secret %s that could sign new ones. %s %s",
-		list.JoinQuoted(p.Certificates.LostCAs), p.stillServingNote("none could start again: none is restarted, added or replaced"),
-		p.renewalAdvice("")))
+		list.JoinQuoted(c.Certificates.LostCAs), stillServingNote(c, "none could start again: none is restarted, added or replaced"),
+		renewalAdvice(c, "")))
 }
 
-// reportLostCAs reports a lost or replaced CA, which only the user can fix.
-func reportLostCAs(p *planner) *Decision {
-	lostCAs := p.Certificates.LostCAs
-	if !p.WasFormed() {
+// ReportLostCAs reports a lost or replaced CA, which only the user can fix.
+func ReportLostCAs(c *state.Cluster) *decision.Decision {
+	lostCAs := c.Certificates.LostCAs
+	if !c.WasFormed() {
 		return nil
 	}
-	if len(p.Certificates.MismatchedSecrets) > 0 {
-		return p.reportCAMismatch()
+	if len(c.Certificates.MismatchedSecrets) > 0 {
+		return reportCAMismatch(c)
 	}
-	if len(lostCAs) == 0 || p.Certificates.Rotation.InProgress() {
+	if len(lostCAs) == 0 || c.Certificates.Rotation.InProgress() {
 		return nil
 	}
-	return blocked(reason.CertificateAuthorityLost, lostCAMessage(lostCAs))
+	return decision.Blocked(reason.CertificateAuthorityLost, lostCAMessage(lostCAs))
 }
 
-// awaitCertificatePropagation waits until the kubelets have updated the members' Secret in the pods. Only then is it
+// AwaitCertificatePropagation waits until the kubelets have updated the members' Secret in the pods. Only then is it
 // known which members must restart.
-func awaitCertificatePropagation(p *planner) *Decision {
+func AwaitCertificatePropagation(c *state.Cluster) *decision.Decision {
 	var pending []string
-	for _, voter := range p.Voters() {
+	for _, voter := range c.Voters() {
 		if voter.Replica != nil && voter.Replica.Trust == state.TrustPending {
 			pending = append(pending, string(voter.Replica.Name))
 		}
@@ -129,26 +130,26 @@ func awaitCertificatePropagation(p *planner) *Decision {
 	if len(pending) == 0 {
 		return nil
 	}
-	return wait(reason.IssuingCertificates, fmt.Sprintf(
+	return decision.Wait(reason.IssuingCertificates, fmt.Sprintf(
 		"New certificates were issued, but the pods of %s still have the earlier ones.%s",
-		strings.Join(pending, ", "), p.propagationAdvice()))
+		strings.Join(pending, ", "), propagationAdvice(c)))
 }
 
-// checkCertificatesForRestart blocks or waits if stopped members would lack the certificates to come back.
-func (p *planner) checkCertificatesForRestart() *Decision {
-	switch certs := p.Certificates; {
+// CheckCertificatesForRestart blocks or waits if stopped members would lack the certificates to come back.
+func CheckCertificatesForRestart(c *state.Cluster) *decision.Decision {
+	switch certs := c.Certificates; {
 	case certs.Incomplete:
-		return reportExternalCertificates(p)
+		return ReportExternalCertificates(c)
 	case certs.OperatorLockedOut && len(certs.LostCAs) > 0:
-		return reportOperatorLockedOut(p)
-	case p.usesMismatchedCerts():
-		return p.reportCAMismatch()
+		return reportOperatorLockedOut(c)
+	case usesMismatchedCerts(c):
+		return reportCAMismatch(c)
 	case len(certs.SecretsToIssue) > 0 && !certs.StillValid && !certs.MemberCertsLost:
-		return wait(reason.IssuingCertificates, fmt.Sprintf(
+		return decision.Wait(reason.IssuingCertificates, fmt.Sprintf(
 			"Secret %s must be issued first. If this lasts, the EtcdCluster's condition Ready says why.",
 			list.JoinQuoted(certs.SecretsToIssue)))
 	default:
-		return reportMissingCertificates(p)
+		return ReportMissingCertificates(c)
 	}
 }
 

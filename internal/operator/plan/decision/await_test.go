@@ -1,4 +1,4 @@
-package plan
+package decision
 
 import (
 	"testing"
@@ -13,7 +13,7 @@ import (
 func TestTerminatingPodDoesNotBlock(t *testing.T) {
 	for pod, want := range map[state.PodState]Outcome{state.PodRunning: OutcomeBlocked, state.PodTerminating: OutcomeWait} {
 		m := state.Member{Pod: pod, Agent: &memberapi.Report{State: memberapi.StateRefused}}
-		if got := awaitMembers([]state.Member{m}, reason.MemberNotReady, "").Outcome; got != want {
+		if got := AwaitMembers([]state.Member{m}, reason.MemberNotReady, "").Outcome; got != want {
 			t.Errorf("pod %s: got outcome %s, want %s", pod, got, want)
 		}
 	}

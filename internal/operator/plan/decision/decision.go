@@ -1,9 +1,10 @@
-package plan
+package decision
 
 import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // Outcome is the kind of a Decision.
@@ -66,14 +67,17 @@ type Approval struct {
 // Value returns the value of the annotation etcd.quorate.dev/approve that approves this restart.
 func (a Approval) Value() string { return string(a.Member) + "@" + a.Change }
 
-func act(a action.Action, reasonCode reason.Reason, message string) *Decision {
+func Act(a action.Action, reasonCode reason.Reason, message string) *Decision {
 	return &Decision{Outcome: OutcomeAct, Action: a, Reason: reasonCode, Message: message}
 }
 
-func wait(reasonCode reason.Reason, message string) *Decision {
+func Wait(reasonCode reason.Reason, message string) *Decision {
 	return &Decision{Outcome: OutcomeWait, Reason: reasonCode, Message: message}
 }
 
-func blocked(reasonCode reason.Reason, message string) *Decision {
+func Blocked(reasonCode reason.Reason, message string) *Decision {
 	return &Decision{Outcome: OutcomeBlocked, Reason: reasonCode, Message: message}
 }
+
+// Func returns a decision, or nil if its rule does not apply.
+type Func func(*state.Cluster) *Decision

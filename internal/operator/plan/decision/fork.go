@@ -1,17 +1,18 @@
-package plan
+package decision
 
 import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// forkTimeline describes the timeline that begins with existing data (decision 0064). A bootstrap from a backup, an
+// ForkTimeline describes the timeline that begins with existing data (decision 0064). A bootstrap from a backup, an
 // in-place restore and a recovery from a survivor differ only in parent, the timeline of that data. It may be nil.
-func (p *planner) forkTimeline(parent *timeline.Record) action.NewTimeline {
-	last := p.Record.Timeline
-	fork := action.NewTimeline{Origin: timeline.Origin{Parent: parent}, RaiseRevision: !p.KeepRevisions, KnownRevision: last.FirstRevision}
-	restore := p.Record.Restore
+func ForkTimeline(c *state.Cluster, parent *timeline.Record) action.NewTimeline {
+	last := c.Record.Timeline
+	fork := action.NewTimeline{Origin: timeline.Origin{Parent: parent}, RaiseRevision: !c.KeepRevisions, KnownRevision: last.FirstRevision}
+	restore := c.Record.Restore
 	if !restore.InProgress() {
 		return fork
 	}
@@ -26,7 +27,7 @@ func (p *planner) forkTimeline(parent *timeline.Record) action.NewTimeline {
 	return fork
 }
 
-// recordFormed returns the action that records a cluster, with the timeline that its volumes have.
-func (p *planner) recordFormed(id etcd.ClusterID) action.RecordFormed {
-	return action.RecordFormed{ClusterID: id, Timeline: p.ReportedTimeline(id)}
+// RecordFormed returns the action that records a cluster, with the timeline that its volumes have.
+func RecordFormed(c *state.Cluster, id etcd.ClusterID) action.RecordFormed {
+	return action.RecordFormed{ClusterID: id, Timeline: c.ReportedTimeline(id)}
 }

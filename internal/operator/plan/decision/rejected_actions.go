@@ -1,4 +1,4 @@
-package plan
+package decision
 
 import (
 	"fmt"
@@ -8,37 +8,37 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// isDeferred reports whether the decision has a deferrable action that the API server recently rejected with a
+// IsDeferred reports whether the decision has a deferrable action that the API server recently rejected with a
 // permanent error. Next then continues with the later rules, one of which reports the rejection.
-func (p *planner) isDeferred(d *Decision) bool {
-	return d.Outcome == OutcomeAct && action.Describe(d.Action).Deferrable && p.RejectedActions[action.Describe(d.Action).Name].Failed()
+func IsDeferred(c *state.Cluster, d *Decision) bool {
+	return d.Outcome == OutcomeAct && action.Describe(d.Action).Deferrable && c.RejectedActions[action.Describe(d.Action).Name].Failed()
 }
 
-// reportRejection reports that the API server rejected an action of this type, or returns nil if it did not. The
+// ReportRejection reports that the API server rejected an action of this type, or returns nil if it did not. The
 // message starts with summary.
-func (p *planner) reportRejection(rejected action.Action, summary string) *Decision {
-	failure := p.RejectedActions[action.Describe(rejected).Name]
+func ReportRejection(c *state.Cluster, rejected action.Action, summary string) *Decision {
+	failure := c.RejectedActions[action.Describe(rejected).Name]
 	switch {
 	case !failure.Failed():
 		return nil
 	case failure.Cause == state.CauseOverridden:
-		return blocked(reason.Overridden, fmt.Sprintf("%s: %s. %s %s.", summary, failure.Message, overrideAdvice, describeRejectionImpact(rejected)))
+		return Blocked(reason.Overridden, fmt.Sprintf("%s: %s. %s %s.", summary, failure.Message, OverrideAdvice, describeRejectionImpact(rejected)))
 	case failure.Cause == state.CauseQuotaExceeded:
-		return blocked(reason.QuotaExceeded, fmt.Sprintf(
+		return Blocked(reason.QuotaExceeded, fmt.Sprintf(
 			"%s: %s. Raise the namespace's ResourceQuota%s. Quorate tries again every minute. %s.",
-			summary, failure.Message, p.alternativeAdvice(rejected), describeRejectionImpact(rejected)))
+			summary, failure.Message, alternativeAdvice(c, rejected), describeRejectionImpact(rejected)))
 	default:
-		return blocked(reason.Forbidden, fmt.Sprintf(
+		return Blocked(reason.Forbidden, fmt.Sprintf(
 			"%s: %s. Fix the cause of this refusal%s. Quorate tries again every minute. %s.",
-			summary, failure.Message, p.alternativeAdvice(rejected), describeRejectionImpact(rejected)))
+			summary, failure.Message, alternativeAdvice(c, rejected), describeRejectionImpact(rejected)))
 	}
 }
 
 // alternativeAdvice returns a message clause with another way to resolve the rejection, or "" if there is none.
-func (p *planner) alternativeAdvice(rejected action.Action) string {
+func alternativeAdvice(c *state.Cluster, rejected action.Action) string {
 	switch rejected.(type) {
 	case action.ExpandVolumes:
-		return ", or set spec.storage.size back to " + state.FormatQuantity(p.smallestPVCSize())
+		return ", or set spec.storage.size back to " + state.FormatQuantity(c.SmallestPVCSize())
 	case action.DeleteStaleClaim, action.RecreateStatefulSet:
 		return ""
 	default:
@@ -56,3 +56,5 @@ func describeRejectionImpact(rejected action.Action) string {
 		return "Everything else continues"
 	}
 }
+
+const OverrideAdvice = "Exempt the object from that policy or controller. Quorate tries again every minute."

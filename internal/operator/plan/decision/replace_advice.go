@@ -1,4 +1,4 @@
-package plan
+package decision
 
 import (
 	"fmt"
@@ -8,15 +8,15 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// withReplaceAdvice adds advice on how to declare unavailable members lost. It offers only members that the quorum
+// WithReplaceAdvice adds advice on how to declare unavailable members lost. It offers only members that the quorum
 // does not need. Otherwise, if several members were merely slow, following the advice would lose the quorum.
-func (p *planner) withReplaceAdvice(members []state.ListedMember, d *Decision) *Decision {
+func WithReplaceAdvice(c *state.Cluster, members []state.ListedMember, d *Decision) *Decision {
 	var annotations []string
 	warning := ""
 	for _, member := range members {
 		switch {
 		// A member that fails the TLS handshake is alive, and only needs the right certificates.
-		case member.Replica == nil, !p.CanRemove(member), member.Replica.FailsTLSHandshake():
+		case member.Replica == nil, !c.CanRemove(member), member.Replica.FailsTLSHandshake():
 			continue
 		case isCuredByReplacement(*member.Replica):
 			name := string(member.Replica.Name)
@@ -25,7 +25,7 @@ func (p *planner) withReplaceAdvice(members []state.ListedMember, d *Decision) *
 			d.Message += fmt.Sprintf(" %s reports %s. To give it a new copy of the data, run `kubectl quorate replace %s %[1]s`, "+
 				"or annotate the EtcdCluster with etcd.quorate.dev/replace=%[4]s for %[1]s.", name, member.Replica.RefusalReason(), cluster, member.Entry.ID)
 			continue
-		case p.OutageIsNew, member.Replica.IsTiedToCordonedNode(): // See lastResort and relocationNote.
+		case c.OutageIsNew, member.Replica.IsTiedToCordonedNode(): // See LastResort and membership.RelocationNote.
 			continue
 		case member.Replica.HasForeignVolume():
 			warning = " Its present volume belongs to another pod: give that back first."

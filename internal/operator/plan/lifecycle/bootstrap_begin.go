@@ -1,4 +1,4 @@
-package plan
+package lifecycle
 
 import (
 	"cmp"
@@ -9,56 +9,57 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // beginBootstrap records a new bootstrap once the agents of all initial members report volumes that are empty and were
 // never authorized.
-func beginBootstrap(p *planner) *Decision {
-	candidates := p.initialMembers()
-	if d := awaitRestoreResumption(p); d != nil {
+func beginBootstrap(c *state.Cluster) *decision.Decision {
+	candidates := c.InitialMembers()
+	if d := awaitRestoreResumption(c); d != nil {
 		return d
 	}
-	if d := awaitPVCDeletion(p); d != nil {
+	if d := awaitPVCDeletion(c); d != nil {
 		return d
 	}
 	if d := checkMembersCanStart(candidates); d != nil {
 		return d
 	}
-	if absent := state.MembersWithoutReport(candidates); len(absent) > 0 || len(candidates) < p.TargetSize() {
-		return awaitAgents(p, candidates, absent)
+	if absent := state.MembersWithoutReport(candidates); len(absent) > 0 || len(candidates) < c.TargetSize() {
+		return awaitAgents(c, candidates, absent)
 	}
-	if d := cmp.Or(checkNoUnreadPVCs(p), checkNoAbandonedRestore(p), checkNoOlderEpochData(p)); d != nil {
+	if d := cmp.Or(checkNoUnreadPVCs(c), checkNoAbandonedRestore(c), checkNoOlderEpochData(c)); d != nil {
 		return d
 	}
-	if d := resolveUnrecordedBootstrap(p, candidates); d != nil {
+	if d := resolveUnrecordedBootstrap(c, candidates); d != nil {
 		return d
 	}
 	if d := checkVolumesEmpty(candidates); d != nil {
 		return d
 	}
-	if p.Move.Fence != 0 {
-		return beginFromSource(p, candidates)
+	if c.Move.Fence != 0 {
+		return beginFromSource(c, candidates)
 	}
-	if p.FromBackup {
-		if d := copySnapshot(p, candidates); d != nil {
+	if c.FromBackup {
+		if d := copySnapshot(c, candidates); d != nil {
 			return d
 		}
-		if p.BackupSource.StoreEmpty {
-			return act(action.BeginBootstrap{Members: asBootstrapMembers(candidates)}, reason.Forming,
+		if c.BackupSource.StoreEmpty {
+			return decision.Act(action.BeginBootstrap{Members: asBootstrapMembers(candidates)}, reason.Forming,
 				"The store has no backup of this cluster, and spec.bootstrap.ifNoBackup is StartEmpty. Forming an empty cluster.")
 		}
-		return act(p.beginFromBackup(candidates), reason.Restoring,
-			fmt.Sprintf("The backup %s is on the volume of each member. Forming a cluster from it.", p.BackupSource.Location))
+		return decision.Act(beginFromBackup(c, candidates), reason.Restoring,
+			fmt.Sprintf("The backup %s is on the volume of each member. Forming a cluster from it.", c.BackupSource.Location))
 	}
-	return act(action.BeginBootstrap{Members: asBootstrapMembers(candidates), Restore: nil}, reason.Forming,
+	return decision.Act(action.BeginBootstrap{Members: asBootstrapMembers(candidates), Restore: nil}, reason.Forming,
 		"The volume of each member is empty. Forming a new cluster.")
 }
 
 // awaitPVCDeletion waits for PVCs that are being deleted, because any data on them is about to be lost.
-func awaitPVCDeletion(p *planner) *Decision {
-	for _, m := range p.Members {
+func awaitPVCDeletion(c *state.Cluster) *decision.Decision {
+	for _, m := range c.Members {
 		if m.PVC == nil || !m.PVC.Deleting {
 			continue
 		}
@@ -66,25 +67,25 @@ func awaitPVCDeletion(p *planner) *Decision {
 		if m.Pod == state.PodRunning {
 			message += fmt.Sprintf(" Pod %q still uses it: delete that pod.", m.Name)
 		}
-		return wait(reason.WaitingForGarbageCollection, message)
+		return decision.Wait(reason.WaitingForGarbageCollection, message)
 	}
 	return nil
 }
 
 // checkNoUnreadPVCs blocks the bootstrap while a PVC that no pod mounts may have the data of an earlier cluster.
-func checkNoUnreadPVCs(p *planner) *Decision {
-	inherited := list.Filter(p.Members[len(p.initialMembers()):], func(m state.Member) bool { return m.PVC != nil && m.PVC.Inherited })
+func checkNoUnreadPVCs(c *state.Cluster) *decision.Decision {
+	inherited := list.Filter(c.Members[len(c.InitialMembers()):], func(m state.Member) bool { return m.PVC != nil && m.PVC.Inherited })
 	if len(inherited) == 0 {
 		return nil
 	}
 	last := inherited[len(inherited)-1]
-	return blocked(reason.VolumeMismatch, p.unreadPVCMessage(last))
+	return decision.Blocked(reason.VolumeMismatch, unreadPVCMessage(c, last))
 }
 
 // resolveUnrecordedBootstrap resumes or fails an unfinished bootstrap that is stored on the volumes but not in the
 // status, because the EtcdCluster was deleted and applied again. If its members can elect a leader, it waits for them
 // instead of wiping them: the lost status may have recorded them as formed, and allowed some to serve clients.
-func resolveUnrecordedBootstrap(p *planner, candidates []state.Member) *Decision {
+func resolveUnrecordedBootstrap(c *state.Cluster, candidates []state.Member) *decision.Decision {
 	membersByToken := map[string][]state.Member{}
 	var firstToken string
 	for _, m := range candidates {
@@ -98,21 +99,21 @@ func resolveUnrecordedBootstrap(p *planner, candidates []state.Member) *Decision
 	if firstToken == "" {
 		return nil
 	}
-	if d := recordIfFormed(p, candidates); d != nil {
+	if d := recordIfFormed(c, candidates); d != nil {
 		return d
 	}
 	for _, m := range candidates {
 		if auth := m.Agent.Volume.Authorization; auth != nil && canElectLeader(membersByToken[auth.Token]) && !matchesBootstrap(candidates, auth.Token) {
-			return wait(reason.Forming, fmt.Sprintf(
+			return decision.Wait(reason.Forming, fmt.Sprintf(
 				"The volumes of %s belong to an unfinished bootstrap and are enough to complete it. Waiting for a leader.",
 				list.Join(state.MemberNames(membersByToken[auth.Token]))))
 		}
 	}
 	if matchesBootstrap(candidates, firstToken) {
-		return act(action.ResumeBootstrap{Token: firstToken, Members: asBootstrapMembers(candidates)}, reason.Forming,
+		return decision.Act(action.ResumeBootstrap{Token: firstToken, Members: asBootstrapMembers(candidates)}, reason.Forming,
 			"The volumes belong to an unfinished bootstrap. Continuing it.")
 	}
-	return act(action.FailBootstrap{Token: firstToken, Members: asBootstrapMembers(membersByToken[firstToken])}, reason.RetryingBootstrap,
+	return decision.Act(action.FailBootstrap{Token: firstToken, Members: asBootstrapMembers(membersByToken[firstToken])}, reason.RetryingBootstrap,
 		"Only some of the volumes belong to an unfinished bootstrap. Wiping them and starting again.")
 }
 
@@ -132,16 +133,16 @@ func matchesBootstrap(candidates []state.Member, token string) bool {
 }
 
 // checkVolumesEmpty holds the bootstrap until every agent reports that its volume is empty.
-func checkVolumesEmpty(candidates []state.Member) *Decision {
+func checkVolumesEmpty(candidates []state.Member) *decision.Decision {
 	for _, m := range candidates {
 		switch {
 		case m.Agent.Volume.Contents != memberapi.ContentsEmpty:
-			return blocked(reason.MemberCannotStart, fmt.Sprintf(
+			return decision.Blocked(reason.MemberCannotStart, fmt.Sprintf(
 				"%s: its volume %s holds etcd data that Quorate does not know. "+
 					"If the data is not needed, delete the PVC and then the pod. If it is, give the volume back to the pod that it belongs to.",
 				m.Name, m.Agent.Volume.ID))
 		case m.Agent.State != memberapi.StateWaiting || m.Agent.Volume.ID == "":
-			return wait(reason.PodsStarting, fmt.Sprintf("Waiting for %s to report its volume.", m.NotReadyMessage()))
+			return decision.Wait(reason.PodsStarting, fmt.Sprintf("Waiting for %s to report its volume.", m.NotReadyMessage()))
 		}
 	}
 	return nil
@@ -153,9 +154,9 @@ func asBootstrapMembers(members []state.Member) []state.BootstrapMember {
 	})
 }
 
-func (p *planner) unreadPVCMessage(last state.Member) string {
+func unreadPVCMessage(c *state.Cluster, last state.Member) string {
 	return fmt.Sprintf(
 		"No new cluster is formed: PVC %q is older than this EtcdCluster and may have data. No pod reads it, "+
 			"because spec.replicas is %d. If the data is needed, raise spec.replicas so that %s starts. If not, delete the PVC.",
-		last.PVC.Name, p.Replicas, last.Name)
+		last.PVC.Name, c.Replicas, last.Name)
 }

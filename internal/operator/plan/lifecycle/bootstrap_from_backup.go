@@ -1,4 +1,4 @@
-package plan
+package lifecycle
 
 import (
 	"cmp"
@@ -10,34 +10,35 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // rollbackAdvice explains how to roll back an in-place restore. It returns "" for a new cluster.
-func (p *planner) rollbackAdvice() string {
-	if record := p.Record.Restore; record.InProgress() {
+func rollbackAdvice(c *state.Cluster) string {
+	if record := c.Record.Restore; record.InProgress() {
 		return fmt.Sprintf(" The cluster serves no clients now. To return to the data that it had, delete EtcdRestore %q.", record.Name)
 	}
 	return ""
 }
 
 // otherBackupAdvice explains how to correct a mistyped backup or store.
-func (p *planner) otherBackupAdvice() string {
-	return cmp.Or(p.rollbackAdvice(), " If you correct spec.bootstrap, Quorate tries again by itself.")
+func otherBackupAdvice(c *state.Cluster) string {
+	return cmp.Or(rollbackAdvice(c), " If you correct spec.bootstrap, Quorate tries again by itself.")
 }
 
-// skippedRestoreNote says that existing data took precedence over the backup. It returns "" if it did not.
-func (p *planner) skippedRestoreNote() string {
-	if !p.RestoreSkipped {
+// SkippedRestoreNote says that existing data took precedence over the backup. It returns "" if it did not.
+func SkippedRestoreNote(c *state.Cluster) string {
+	if !c.RestoreSkipped {
 		return ""
 	}
 	return " It serves the data that its PVCs already had: spec.bootstrap.restore applies only to empty volumes. " +
 		"To replace this data with the backup, apply an EtcdRestore (https://github.com/quorate/quorate/blob/main/docs/restore.md)."
 }
 
-func (p *planner) jobFieldPath() string {
-	if p.Record.Restore.InProgress() {
+func jobFieldPath(c *state.Cluster) string {
+	if c.Record.Restore.InProgress() {
 		return "spec.backup.job of the EtcdRestore"
 	}
 	return "spec.bootstrap.restore.job"
@@ -45,55 +46,55 @@ func (p *planner) jobFieldPath() string {
 
 // copySnapshot stages the same snapshot on every volume before the bootstrap is recorded, so that no member can start
 // from other data. It returns nil once that is done, or if the cluster may start empty.
-func copySnapshot(p *planner, candidates []state.Member) *Decision {
-	source := p.BackupSource
+func copySnapshot(c *state.Cluster, candidates []state.Member) *decision.Decision {
+	source := c.BackupSource
 	if source == nil {
-		return wait(reason.Restoring, "The backup to restore is not known yet.")
+		return decision.Wait(reason.Restoring, "The backup to restore is not known yet.")
 	}
 	switch {
 	case source.JobOutdated:
-		return act(action.DeleteSendJob{}, reason.Restoring, fmt.Sprintf("The spec or the operator has changed. Replacing Job %q.", source.Job))
+		return decision.Act(action.DeleteSendJob{}, reason.Restoring, fmt.Sprintf("The spec or the operator has changed. Replacing Job %q.", source.Job))
 	case source.State == state.JobFailed && source.Retryable: // The back-off between the Job's pods limits the rate.
-		return act(action.DeleteSendJob{}, reason.Restoring,
-			fmt.Sprintf("The store is not available: %s. Trying again.", strings.TrimSuffix(source.Failure, "."))+p.lastResort(p.rollbackAdvice()))
+		return decision.Act(action.DeleteSendJob{}, reason.Restoring,
+			fmt.Sprintf("The store is not available: %s. Trying again.", strings.TrimSuffix(source.Failure, "."))+decision.LastResort(c, rollbackAdvice(c)))
 	case source.StoreEmpty:
 		return nil
 	}
-	return runSendJob(p, source, candidates)
+	return runSendJob(c, source, candidates)
 }
 
 // runSendJob starts the Job that copies the snapshot, and follows it until the snapshot is on every volume.
-func runSendJob(p *planner, source *state.BackupSource, candidates []state.Member) *Decision {
+func runSendJob(c *state.Cluster, source *state.BackupSource, candidates []state.Member) *decision.Decision {
 	staged := joinNamesWithoutSnapshot(candidates, source.SHA256) == ""
 	activity := describeSendJob(source, candidates)
 	switch {
 	case source.State == state.JobSucceeded && staged:
-		return checkBackupVersion(p, source)
+		return checkBackupVersion(c, source)
 	case source.State == state.JobSucceeded && slices.ContainsFunc(candidates, state.Member.IsReceivingSnapshot):
-		return wait(reason.Restoring, activity)
+		return decision.Wait(reason.Restoring, activity)
 	case source.State == state.JobSucceeded:
-		return act(action.DeleteSendJob{}, reason.Restoring,
+		return decision.Act(action.DeleteSendJob{}, reason.Restoring,
 			fmt.Sprintf("Some volumes lack the snapshot (%s). Copying it again.", joinNamesWithoutSnapshot(candidates, source.SHA256)))
 	case source.State == state.JobFailed:
-		return blocked(reason.RestoreFailed, fmt.Sprintf(
+		return decision.Blocked(reason.RestoreFailed, fmt.Sprintf(
 			"The backup %s cannot be restored: %s. No volume was changed. Fix the cause, then delete Job %q to try again.",
-			source.Location, strings.TrimSuffix(source.Failure, "."), source.Job)+p.otherBackupAdvice())
+			source.Location, strings.TrimSuffix(source.Failure, "."), source.Job)+otherBackupAdvice(c))
 	case source.State == state.JobRunning && source.PodProblem != "":
-		return blocked(reason.RestoreFailed, fmt.Sprintf(
+		return decision.Blocked(reason.RestoreFailed, fmt.Sprintf(
 			"The pod that copies the backup %s to the members does not run: %s. "+
 				"If the pod's settings are the cause, correct %s. To start another pod, delete Job %q.",
-			source.Location, strings.TrimSuffix(source.PodProblem, "."), p.jobFieldPath(), source.Job)+p.otherBackupAdvice())
+			source.Location, strings.TrimSuffix(source.PodProblem, "."), jobFieldPath(c), source.Job)+otherBackupAdvice(c))
 	case source.State == state.JobRunning && source.Failure != "":
-		return wait(reason.Restoring, fmt.Sprintf(
-			"%s An attempt failed: %s. It is tried again.", activity, strings.TrimSuffix(source.Failure, "."))+p.lastResort(p.rollbackAdvice()))
+		return decision.Wait(reason.Restoring, fmt.Sprintf(
+			"%s An attempt failed: %s. It is tried again.", activity, strings.TrimSuffix(source.Failure, "."))+decision.LastResort(c, rollbackAdvice(c)))
 	case source.State == state.JobRunning:
-		return wait(reason.Restoring, activity)
+		return decision.Wait(reason.Restoring, activity)
 	case source.MissingInput != nil && source.MissingInput.Transient:
-		return wait(source.MissingInput.Reason, source.MissingInput.Message+p.lastResort(p.rollbackAdvice()))
+		return decision.Wait(source.MissingInput.Reason, source.MissingInput.Message+decision.LastResort(c, rollbackAdvice(c)))
 	case source.MissingInput != nil:
-		return blocked(source.MissingInput.Reason, source.MissingInput.Message+p.rollbackAdvice())
+		return decision.Blocked(source.MissingInput.Reason, source.MissingInput.Message+rollbackAdvice(c))
 	}
-	return act(action.SendSnapshot{Members: asBootstrapMembers(candidates)}, reason.Restoring, activity)
+	return decision.Act(action.SendSnapshot{Members: asBootstrapMembers(candidates)}, reason.Restoring, activity)
 }
 
 // describeSendJob says what the Job does. A cluster that may start empty has no backup to copy until a member receives one.
@@ -105,21 +106,22 @@ func describeSendJob(source *state.BackupSource, candidates []state.Member) stri
 }
 
 // beginFromBackup returns the action that records a bootstrap from the staged snapshot.
-func (p *planner) beginFromBackup(candidates []state.Member) action.BeginBootstrap {
+func beginFromBackup(c *state.Cluster, candidates []state.Member) action.BeginBootstrap {
 	return action.BeginBootstrap{
-		Members: asBootstrapMembers(candidates), Restore: &memberapi.Restore{SHA256: p.BackupSource.SHA256}, Timeline: p.forkTimeline(p.BackupSource.Timeline),
+		Members: asBootstrapMembers(candidates), Restore: &memberapi.Restore{SHA256: c.BackupSource.SHA256},
+		Timeline: decision.ForkTimeline(c, c.BackupSource.Timeline),
 	}
 }
 
 // checkBackupVersion blocks the restore of a backup that spec.version cannot read. The agents enforce the same rule.
-func checkBackupVersion(p *planner, source *state.BackupSource) *Decision {
+func checkBackupVersion(c *state.Cluster, source *state.BackupSource) *decision.Decision {
 	from, err := etcd.ParseVersion(source.Version)
-	to, ok := p.SupportedVersion()
+	to, ok := c.SupportedVersion()
 	if err != nil || !ok || slices.Contains(from.ReaderLines(), to.Line()) {
 		return nil
 	}
-	return blocked(reason.IncompatibleVersion, fmt.Sprintf(
-		"The backup %s was made by etcd %s, and etcd %s cannot read it. %s", source.Location, source.Version, p.Version, from.RestoreAdvice()))
+	return decision.Blocked(reason.IncompatibleVersion, fmt.Sprintf(
+		"The backup %s was made by etcd %s, and etcd %s cannot read it. %s", source.Location, source.Version, c.Version, from.RestoreAdvice()))
 }
 
 // hasSnapshot reports whether the complete snapshot is on the member's volume, either staged or being restored.

@@ -1,4 +1,4 @@
-package plan
+package lifecycle
 
 import (
 	"cmp"
@@ -8,75 +8,77 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
+	"github.com/quorate/quorate/internal/operator/plan/membership"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// adoptExistingData records the cluster ID that the volumes have, and blocks if they disagree. One volume of a formed
+// AdoptExistingData records the cluster ID that the volumes have, and blocks if they disagree. One volume of a formed
 // cluster is enough to count the cluster as formed, even if the EtcdCluster object is new. Volumes from before and after
 // a recovery from a survivor do not disagree: the later timeline counts.
-func adoptExistingData(p *planner) *Decision {
-	evidence := p.FormedEvidence()
+func AdoptExistingData(c *state.Cluster) *decision.Decision {
+	evidence := c.FormedEvidence()
 	if len(evidence) == 0 {
 		return nil
 	}
-	clusterID := cmp.Or(p.Record.ClusterID, evidence[0].ClusterID)
-	latest := p.FollowRecoveries(clusterID)
+	clusterID := cmp.Or(c.Record.ClusterID, evidence[0].ClusterID)
+	latest := c.FollowRecoveries(clusterID)
 	conflicting := list.Filter(evidence, func(e state.FormedEvidence) bool {
-		return e.ClusterID != latest.ID && !p.HasEndedBy(e.ClusterID, latest)
+		return e.ClusterID != latest.ID && !c.HasEndedBy(e.ClusterID, latest)
 	})
-	if !p.IsFormed() && (len(conflicting) > 0 || !p.hasAnyFormedVolume()) {
-		if p.Hibernated || p.StatefulSetReplicas == 0 {
+	if !c.IsFormed() && (len(conflicting) > 0 || !hasAnyFormedVolume(c)) {
+		if c.Hibernated || c.StatefulSetReplicas == 0 {
 			return nil // The agents report their volumes when the cluster wakes.
 		}
-		if d := freeNodeForMember(p); d != nil && len(conflicting) == 0 {
+		if d := membership.FreeNodeForMember(c); d != nil && len(conflicting) == 0 {
 			return d // Otherwise, the pod whose report is needed cannot start.
 		}
-		if pending := p.membersYetToReport(); len(pending) > 0 {
-			return awaitMembers(pending, reason.PodsStarting, fmt.Sprintf(
+		if pending := membersYetToReport(c); len(pending) > 0 {
+			return decision.AwaitMembers(pending, reason.PodsStarting, fmt.Sprintf(
 				"The cluster was formed before. Waiting until its pods report which data their volumes have: %s.",
 				state.NotReadyMessages(pending)))
 		}
 	}
 	if len(conflicting) > 0 {
-		return blocked(reason.VolumeMismatch, p.clusterIDConflictMessage(clusterID, evidence[0], conflicting))
+		return decision.Blocked(reason.VolumeMismatch, clusterIDConflictMessage(c, clusterID, evidence[0], conflicting))
 	}
-	return p.recordTimeline(latest.ID, evidence)
+	return recordTimeline(c, latest.ID, evidence)
 }
 
 // recordTimeline updates the status, which only caches the volumes' timeline. It returns nil if the status is current.
-func (p *planner) recordTimeline(id etcd.ClusterID, evidence []state.FormedEvidence) *Decision {
+func recordTimeline(c *state.Cluster, id etcd.ClusterID, evidence []state.FormedEvidence) *decision.Decision {
 	var format string
 	switch {
-	case !p.IsFormed():
+	case !c.IsFormed():
 		format = "The cluster was formed before, and its data is used again: %s belongs to cluster %s."
-	case id != p.Record.ClusterID:
+	case id != c.Record.ClusterID:
 		format = "The cluster was recovered from a survivor: %s has the new timeline and cluster ID %s."
-	case id != p.Record.Timeline.ID && p.ReportedTimeline(id).ID == id:
+	case id != c.Record.Timeline.ID && c.ReportedTimeline(id).ID == id:
 		format = "Recording the history that %s reports for cluster %s."
 	default:
 		return nil
 	}
 	source, _ := list.First(evidence, func(e state.FormedEvidence) bool { return e.ClusterID == id })
-	return act(p.recordFormed(id), reason.Formed, fmt.Sprintf(format, cmp.Or(source.Source, "a volume"), id))
+	return decision.Act(decision.RecordFormed(c, id), reason.Formed, fmt.Sprintf(format, cmp.Or(source.Source, "a volume"), id))
 }
 
 // hasAnyFormedVolume reports whether any agent confirms that its volume belongs to a formed cluster.
-func (p *planner) hasAnyFormedVolume() bool {
-	return slices.ContainsFunc(p.Members, state.Member.HasFormedVolume)
+func hasAnyFormedVolume(c *state.Cluster) bool {
+	return slices.ContainsFunc(c.Members, state.Member.HasFormedVolume)
 }
 
 // membersYetToReport returns the members whose PVC is annotated with a cluster ID that their agent has not confirmed
 // yet. It omits members whose volume is lost or that cannot start, because they will not report.
-func (p *planner) membersYetToReport() []state.Member {
-	return list.Filter(p.Members, func(m state.Member) bool {
+func membersYetToReport(c *state.Cluster) []state.Member {
+	return list.Filter(c.Members, func(m state.Member) bool {
 		marked := m.PVC != nil && m.PVC.ClusterID != 0 && !m.PVC.Deleting
 		return marked && m.Agent == nil && m.VolumeLossEvidence == "" && !m.HasLastingProblem()
 	})
 }
 
-func (p *planner) clusterIDConflictMessage(clusterID etcd.ClusterID, first state.FormedEvidence, conflicting []state.FormedEvidence) string {
-	source, recorded := first.Source, p.IsFormed()
+func clusterIDConflictMessage(c *state.Cluster, clusterID etcd.ClusterID, first state.FormedEvidence, conflicting []state.FormedEvidence) string {
+	source, recorded := first.Source, c.IsFormed()
 	if recorded {
 		source = "the EtcdCluster's status"
 	}
@@ -89,7 +91,7 @@ func (p *planner) clusterIDConflictMessage(clusterID etcd.ClusterID, first state
 				"Do not delete these volumes: probably somebody has changed annotations, and the status is wrong. "+
 				"Correct the annotation etcd.quorate.dev/formed on all PVCs. Then have the status rebuilt from them, which changes no data: "+
 				"run `kubectl patch etcd %s --subresource=status --type merge -p '{\"status\":{\"clusterID\":null}}'`.",
-			source, clusterID, strings.Join(conflicts, " and "), p.Members[0].ClusterName())
+			source, clusterID, strings.Join(conflicts, " and "), c.Members[0].ClusterName())
 	}
 	advice := ""
 	if !recorded {
@@ -98,5 +100,5 @@ func (p *planner) clusterIDConflictMessage(clusterID etcd.ClusterID, first state
 	return fmt.Sprintf(
 		"According to %s this is cluster %s, but %s. Quorate changes nothing. %sIf a volume belongs to another cluster, keep its data: "+
 			"set the reclaim policy of its PersistentVolume to Retain.",
-		source, clusterID, strings.Join(conflicts, " and "), advice) + p.lastResort(" Then delete the PVC and its pod: the member gets a new volume.")
+		source, clusterID, strings.Join(conflicts, " and "), advice) + decision.LastResort(c, " Then delete the PVC and its pod: the member gets a new volume.")
 }

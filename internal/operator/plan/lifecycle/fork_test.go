@@ -1,4 +1,4 @@
-package plan
+package lifecycle
 
 import (
 	"reflect"
@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -25,7 +26,7 @@ func TestRestoreReplacesTimelines(t *testing.T) {
 		{timeline.Record{}, []etcd.ClusterID{3}, 70},
 	} {
 		record := state.Record{Timeline: c.recorded, Restore: &state.RestoreRecord{UID: "u", FormerClusterID: 3, LastRevision: 70}}
-		got := newPlanner(state.Desired{}, state.Observation{Record: record}).forkTimeline(backup)
+		got := decision.ForkTimeline(state.NewCluster(state.Desired{}, state.Observation{Record: record}), backup)
 		if o := got.Origin; o.Parent != backup || o.Request.UID != "u" || !slices.Equal(o.Replaces, c.replaces) || got.KnownRevision != c.known {
 			t.Errorf("with %+v in the status: %+v", c.recorded, got)
 		}
@@ -54,7 +55,7 @@ func TestOnlySurvivorsAreFollowed(t *testing.T) {
 		child := timeline.Origin{Parent: &parent, FromSurvivor: c.fromSurvivor}.Begin(2, 5)
 		for _, record := range []state.Record{{}, {ClusterID: 1, Timeline: parent}, {ClusterID: 2}} {
 			o := state.Observation{Record: record, StatefulSetReplicas: 2, Members: []state.Member{newMember(parent, c.oldLeader), newMember(child, 8)}}
-			d := adoptExistingData(newPlanner(state.Desired{}, o))
+			d := AdoptExistingData(state.NewCluster(state.Desired{}, o))
 			if d == nil || d.Reason != c.want || d.Action != nil && !reflect.DeepEqual(d.Action, action.RecordFormed{ClusterID: 2, Timeline: child}) {
 				t.Errorf("%s, with cluster %s in the status: %+v", name, record.ClusterID, d)
 			}

@@ -1,4 +1,4 @@
-package plan
+package lifecycle
 
 import (
 	"cmp"
@@ -8,7 +8,9 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
+	"github.com/quorate/quorate/internal/operator/plan/objects"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -17,27 +19,27 @@ import (
 
 // isFormedButUnrecorded reports whether a cluster has formed on the volumes of the current epoch, but the status does
 // not show it yet. Recording it takes priority, because the cluster may have served clients.
-func (p *planner) isFormedButUnrecorded() bool {
-	return !p.IsFormed() && p.Record.Epoch >= p.LatestEpoch() && len(p.FormedEvidence()) > 0
+func isFormedButUnrecorded(c *state.Cluster) bool {
+	return !c.IsFormed() && c.Record.Epoch >= c.LatestEpoch() && len(c.FormedEvidence()) > 0
 }
 
 // mustReadPVCsFirst reports whether pods must start and report the contents of their PVCs before the planner reports a
 // problem or records a bootstrap.
-func (p *planner) mustReadPVCsFirst() bool {
-	return p.Record.Bootstrap == nil && slices.ContainsFunc(p.Members, state.HasPVC)
+func mustReadPVCsFirst(c *state.Cluster) bool {
+	return c.Record.Bootstrap == nil && slices.ContainsFunc(c.Members, state.HasPVC)
 }
 
 // mayHaveUnreadData reports whether a PVC that no agent has read yet may have the data of a completed restore. A
 // restore that started now would mistake that data for its own.
-func (p *planner) mayHaveUnreadData() bool {
-	return !p.IsFormed() && p.mustReadPVCsFirst() &&
-		(slices.ContainsFunc(state.MembersWithoutReport(p.initialMembers()), state.HasPVC) || checkNoUnreadPVCs(p) != nil)
+func mayHaveUnreadData(c *state.Cluster) bool {
+	return !c.IsFormed() && mustReadPVCsFirst(c) &&
+		(slices.ContainsFunc(state.MembersWithoutReport(c.InitialMembers()), state.HasPVC) || checkNoUnreadPVCs(c) != nil)
 }
 
 // reportUnlabeledPVCs keeps all pods from starting while PVCs without Quorate's labels, which the operator normally
 // does not see, may have newer data.
-func reportUnlabeledPVCs(unlabeled state.UnlabeledPVCs) *Decision {
-	return blocked(reason.VolumeMismatch, fmt.Sprintf(
+func reportUnlabeledPVCs(unlabeled state.UnlabeledPVCs) *decision.Decision {
+	return decision.Blocked(reason.VolumeMismatch, fmt.Sprintf(
 		"No member starts: PVC %s may have this cluster's data, but Quorate's labels are missing. "+
 			"Delete those whose data is not needed. To start on the latest of them, run `kubectl label --overwrite pvc %s %s`.",
 		list.JoinQuoted(epochPVCNames(unlabeled.PVCs)), strings.Join(epochPVCNames(unlabeled.PVCs), " "), unlabeled.MissingLabels))
@@ -45,63 +47,63 @@ func reportUnlabeledPVCs(unlabeled state.UnlabeledPVCs) *Decision {
 
 // useLatestVolumes switches to the latest epoch that the PVCs show. Pods on older volumes must stop first, because
 // they would be mistaken for pods of the latest epoch.
-func useLatestVolumes(p *planner) *Decision {
+func useLatestVolumes(c *state.Cluster) *decision.Decision {
 	const cause = "A restore has replaced the volumes. "
-	switch running := p.MembersWithPods(); {
-	case p.StatefulSetReplicas == state.NoStatefulSet || p.StatefulSetEpochDiffers:
-		return act(action.RecordEpoch{Epoch: p.LatestEpoch()}, reason.Restoring,
-			fmt.Sprintf(cause+"Using the new ones (epoch %d).", p.LatestEpoch()))
-	case p.StatefulSetReplicas > 0:
-		return act(action.ScaleStatefulSet{From: p.StatefulSetReplicas, To: 0}, reason.Restoring, cause+"Stopping the pods that use the old ones.")
+	switch running := c.MembersWithPods(); {
+	case c.StatefulSetReplicas == state.NoStatefulSet || c.StatefulSetEpochDiffers:
+		return decision.Act(action.RecordEpoch{Epoch: c.LatestEpoch()}, reason.Restoring,
+			fmt.Sprintf(cause+"Using the new ones (epoch %d).", c.LatestEpoch()))
+	case c.StatefulSetReplicas > 0:
+		return decision.Act(action.ScaleStatefulSet{From: c.StatefulSetReplicas, To: 0}, reason.Restoring, cause+"Stopping the pods that use the old ones.")
 	case len(running) > 0:
-		return cmp.Or(deleteOrphanedPods(p), awaitPodTermination(running, reason.Restoring,
+		return cmp.Or(objects.DeleteOrphanedPods(c), decision.AwaitPodTermination(running, reason.Restoring,
 			fmt.Sprintf(cause+"Waiting for the pods of %s to stop.", list.Join(state.MemberNames(running)))))
 	default:
-		return act(action.RecreateStatefulSet{}, reason.Restoring, cause+"Recreating the StatefulSet for the new ones.")
+		return decision.Act(action.RecreateStatefulSet{}, reason.Restoring, cause+"Recreating the StatefulSet for the new ones.")
 	}
 }
 
 // reportOutdatedStatus reports a status that refers to the volumes from before a restore. It blocks only if a later
 // epoch has formed, because the PVCs may briefly look superseded after a rollback.
-func reportOutdatedStatus(p *planner) *Decision {
-	message := p.outdatedStatusMessage()
-	if slices.ContainsFunc(p.OtherEpochPVCs, func(pvc state.EpochPVC) bool { return pvc.ClusterID != 0 && pvc.Epoch > p.Record.Epoch }) {
-		return blocked(reason.VolumesSuperseded, message)
+func reportOutdatedStatus(c *state.Cluster) *decision.Decision {
+	message := outdatedStatusMessage(c)
+	if slices.ContainsFunc(c.OtherEpochPVCs, func(pvc state.EpochPVC) bool { return pvc.ClusterID != 0 && pvc.Epoch > c.Record.Epoch }) {
+		return decision.Blocked(reason.VolumesSuperseded, message)
 	}
-	return wait(reason.VolumesSuperseded, message)
+	return decision.Wait(reason.VolumesSuperseded, message)
 }
 
 // checkNoAbandonedRestore blocks a bootstrap on the volumes of a restore whose EtcdRestore no longer exists.
-func checkNoAbandonedRestore(p *planner) *Decision {
-	oldPVCs := p.SupersededPVCsWithData()
-	if request := p.RestoreRequest; p.IsFormed() || len(oldPVCs) == 0 || request != nil && !request.FromSurvivor {
+func checkNoAbandonedRestore(c *state.Cluster) *decision.Decision {
+	oldPVCs := c.SupersededPVCsWithData()
+	if request := c.RestoreRequest; c.IsFormed() || len(oldPVCs) == 0 || request != nil && !request.FromSurvivor {
 		return nil
 	}
 	rollbackSteps := fmt.Sprintf(
 		"set spec.storage.whenDeleted to Retain, remove the annotation etcd.quorate.dev/superseded-by-epoch from PVC %s, "+
 			"then delete this EtcdCluster and apply it again.",
-		list.JoinQuoted(epochPVCNames(p.SupersededPVCs())))
+		list.JoinQuoted(epochPVCNames(c.SupersededPVCs())))
 	if oldPVCs[0].HasExpiry { // Only a completed restore sets an expiry on the old PVCs.
-		return blocked(reason.VolumesSuperseded, latestVolumesLostMessage(oldPVCs, rollbackSteps))
+		return decision.Blocked(reason.VolumesSuperseded, latestVolumesLostMessage(oldPVCs, rollbackSteps))
 	}
-	return blocked(reason.VolumesSuperseded, abandonedRestoreMessage(oldPVCs, rollbackSteps))
+	return decision.Blocked(reason.VolumesSuperseded, abandonedRestoreMessage(oldPVCs, rollbackSteps))
 }
 
 // awaitRestoreResumption reserves the new volumes for a restore whose record was lost, until its EtcdRestore can
 // resume. A cluster that formed on them earlier would be served instead of the real data.
-func awaitRestoreResumption(p *planner) *Decision {
-	request, oldPVCs := p.RestoreRequest, p.SupersededPVCsWithData()
-	if request == nil || request.FromSurvivor || p.Record.Restore.InProgress() || len(oldPVCs) == 0 || p.mayHaveUnreadData() {
+func awaitRestoreResumption(c *state.Cluster) *decision.Decision {
+	request, oldPVCs := c.RestoreRequest, c.SupersededPVCsWithData()
+	if request == nil || request.FromSurvivor || c.Record.Restore.InProgress() || len(oldPVCs) == 0 || mayHaveUnreadData(c) {
 		return nil
 	}
 	message := fmt.Sprintf("The restore of the cluster with ID %s was interrupted. The old volumes are still there.", oldPVCs[0].ClusterID)
 	if oldPVCs[0].HasExpiry {
 		message = "No volume is known to have this cluster's latest data."
 	}
-	if p.restoreBlocker(request) == nil && !p.verificationStatus(request).Blocked {
-		return wait(reason.VerifyingBackup, fmt.Sprintf("%s EtcdRestore %q continues once its backup is verified.", message, request.Name))
+	if RestoreBlocker(c, request) == nil && !VerificationStatus(c, request).Blocked {
+		return decision.Wait(reason.VerifyingBackup, fmt.Sprintf("%s EtcdRestore %q continues once its backup is verified.", message, request.Name))
 	}
-	return blocked(reason.VolumesSuperseded, fmt.Sprintf(
+	return decision.Blocked(reason.VolumesSuperseded, fmt.Sprintf(
 		"%s EtcdRestore %q cannot continue: kubectl describe etcdrestore says why. "+
 			"Fix that, or delete the EtcdRestore. That deletes no old data, and this message then says how to return to it.",
 		message, request.Name))
@@ -109,23 +111,23 @@ func awaitRestoreResumption(p *planner) *Decision {
 
 // checkNoOlderEpochData blocks a bootstrap while volumes from before a restore exist. Regardless of their annotations,
 // they may have the latest data.
-func checkNoOlderEpochData(p *planner) *Decision {
-	oldPVCs := list.Filter(p.OtherEpochPVCs, func(pvc state.EpochPVC) bool { return pvc.Bound && !pvc.Deleting && pvc.Epoch < p.Record.Epoch })
-	if len(oldPVCs) == 0 || p.Record.Restore.InProgress() {
+func checkNoOlderEpochData(c *state.Cluster) *decision.Decision {
+	oldPVCs := list.Filter(c.OtherEpochPVCs, func(pvc state.EpochPVC) bool { return pvc.Bound && !pvc.Deleting && pvc.Epoch < c.Record.Epoch })
+	if len(oldPVCs) == 0 || c.Record.Restore.InProgress() {
 		return nil
 	}
 	newestEpoch := slices.MaxFunc(oldPVCs, func(a, b state.EpochPVC) int { return a.Epoch - b.Epoch }).Epoch
 	// Name only the newest of these epochs. The annotations of earlier ones keep them out of use.
 	oldPVCs = list.Filter(oldPVCs, func(pvc state.EpochPVC) bool { return pvc.Epoch == newestEpoch })
-	return blocked(reason.VolumeMismatch, p.olderEpochDataMessage(oldPVCs))
+	return decision.Blocked(reason.VolumeMismatch, olderEpochDataMessage(c, oldPVCs))
 }
 
-func (p *planner) outdatedStatusMessage() string {
+func outdatedStatusMessage(c *state.Cluster) string {
 	return fmt.Sprintf(
 		"According to the EtcdCluster's status this is cluster %s on its volumes from before a restore (epoch %d). "+
 			"Quorate changes nothing. To use the later volumes, set spec.storage.whenDeleted to Retain, "+
 			"delete this EtcdCluster, and apply it again without a status.",
-		p.Record.ClusterID, p.Record.Epoch)
+		c.Record.ClusterID, c.Record.Epoch)
 }
 
 func latestVolumesLostMessage(oldPVCs []state.EpochPVC, rollbackSteps string) string {
@@ -142,12 +144,12 @@ func abandonedRestoreMessage(oldPVCs []state.EpochPVC, rollbackSteps string) str
 		oldPVCs[0].ClusterID, rollbackSteps)
 }
 
-func (p *planner) olderEpochDataMessage(oldPVCs []state.EpochPVC) string {
+func olderEpochDataMessage(c *state.Cluster, oldPVCs []state.EpochPVC) string {
 	return fmt.Sprintf(
 		"No new cluster is formed: PVC %s from before a restore may have data, and no cluster has formed on the newer PVC %s. "+
 			"To use the older PVCs: (1) set spec.storage.whenDeleted to Retain; "+
 			"(2) remove the annotation etcd.quorate.dev/superseded-by-epoch from them, if they have it; "+
 			"(3) delete this EtcdCluster and the newer PVCs; (4) apply the EtcdCluster again. "+
 			"If their data is not needed, delete the older PVCs.",
-		list.JoinQuoted(epochPVCNames(oldPVCs)), list.JoinQuoted(state.PVCNames(list.Filter(p.Members, state.HasPVC))))
+		list.JoinQuoted(epochPVCNames(oldPVCs)), list.JoinQuoted(state.PVCNames(list.Filter(c.Members, state.HasPVC))))
 }

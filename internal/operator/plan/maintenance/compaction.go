@@ -1,4 +1,4 @@
-package plan
+package maintenance
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -31,30 +32,30 @@ func budgetHistory(u state.DatabaseUsage) historyBudget {
 	return budget
 }
 
-// compactHistory deletes the older part of the history before it fills the database. It needs only a quorum.
-func compactHistory(p *planner) *Decision {
-	if !p.CompactWhenNeeded || p.Record.Restore.InProgress() || p.Fence() != 0 {
+// CompactHistory deletes the older part of the history before it fills the database. It needs only a quorum.
+func CompactHistory(c *state.Cluster) *decision.Decision {
+	if !c.CompactWhenNeeded || c.Record.Restore.InProgress() || c.Fence() != 0 {
 		return nil
 	}
-	u, ok := p.DatabaseUsage()
+	u, ok := c.DatabaseUsage()
 	if !ok || u.Outdated {
 		return nil
 	}
-	if len(p.NoSpaceAlarms()) > 0 && len(p.votersNearQuota()) > 0 {
-		return p.compactFullDatabase(u)
+	if len(c.NoSpaceAlarms()) > 0 && len(votersNearQuota(c)) > 0 {
+		return compactFullDatabase(c, u)
 	}
 	budget := budgetHistory(u)
 	isUrgent := u.HistoryBytes >= 3*budget.keep
 	// While members disagree, the history is evidence, and may hold the only good version of a key.
-	if u.HistoryBytes < 2*budget.keep || !isUrgent && (u.Hashing || p.KeysDiffer() || p.HasTwoHistories()) {
+	if u.HistoryBytes < 2*budget.keep || !isUrgent && (u.Hashing || c.KeysDiffer() || c.HasTwoHistories()) {
 		return nil
 	}
-	return p.compactWithin(u, budget, isUrgent, reason.Compacting, "Old revisions take too much of "+budget.limit)
+	return compactWithin(c, u, budget, isUrgent, reason.Compacting, "Old revisions take too much of "+budget.limit)
 }
 
-// compactFullDatabase makes room for clearNoSpaceAlarm, unless the live keys alone would keep the alarm raised.
-func (p *planner) compactFullDatabase(u state.DatabaseUsage) *Decision {
-	if isNearQuota(u.LiveBytes, u.Quota) {
+// compactFullDatabase makes room for ClearNoSpaceAlarm, unless the live keys alone would keep the alarm raised.
+func compactFullDatabase(c *state.Cluster, u state.DatabaseUsage) *decision.Decision {
+	if state.IsNearQuota(u.LiveBytes, u.Quota) {
 		return nil
 	}
 	u.OverheadBytes = 0 // A defragmentation follows.
@@ -67,13 +68,13 @@ func (p *planner) compactFullDatabase(u state.DatabaseUsage) *Decision {
 	if !isUrgent && u.HistoryBytes < 2*budget.keep {
 		return nil
 	}
-	return p.compactWithin(u, budget, isUrgent, reason.NoSpace, "etcd refuses writes: the database has reached its quota")
+	return compactWithin(c, u, budget, isUrgent, reason.NoSpace, "etcd refuses writes: the database has reached its quota")
 }
 
 // compactWithin compacts as far as it can while it leaves the budget and stays behind the archiver. A large deletion is
 // one step, so it stays revertible. Only if that frees too little, and room is urgently needed, does it go further.
-func (p *planner) compactWithin(u state.DatabaseUsage, budget historyBudget, isUrgent bool, reasonCode reason.Reason, cause string) *Decision {
-	archived, hasArchiver := p.ArchivedRevision(u.Compacted)
+func compactWithin(c *state.Cluster, u state.DatabaseUsage, budget historyBudget, isUrgent bool, reasonCode reason.Reason, cause string) *decision.Decision {
+	archived, hasArchiver := c.ArchivedRevision(u.Compacted)
 	excess := u.HistoryBytes - budget.keep
 	var chosen memberapi.CompactionStep
 	sufficient := memberapi.CompactionStep{Revision: u.Revision, FreedBytes: u.HistoryBytes}
@@ -97,23 +98,23 @@ func (p *planner) compactWithin(u state.DatabaseUsage, budget historyBudget, isU
 	if hasArchiver && chosen.Revision > archived {
 		message += " There is no room to wait for the archiver, so the archive may get a gap."
 	}
-	return act(action.Compact{Revision: chosen.Revision}, reasonCode, message)
+	return decision.Act(action.Compact{Revision: chosen.Revision}, reasonCode, message)
 }
 
-// reportFailedCompaction reports a compaction that is still needed, and waits for its retry.
-func reportFailedCompaction(p *planner) *Decision {
-	d := compactHistory(p)
+// ReportFailedCompaction reports a compaction that is still needed, and waits for its retry.
+func ReportFailedCompaction(c *state.Cluster) *decision.Decision {
+	d := CompactHistory(c)
 	if d == nil {
 		return nil
 	}
-	return wait(d.Reason, fmt.Sprintf("The history must be compacted, but that failed: %s. Quorate tries again.",
-		p.RejectedActions[action.Describe(d.Action).Name].Message))
+	return decision.Wait(d.Reason, fmt.Sprintf("The history must be compacted, but that failed: %s. Quorate tries again.",
+		c.RejectedActions[action.Describe(d.Action).Name].Message))
 }
 
 // willHistoryReuseFreePages reports whether a database cycles between Quorate's compactions, or is not measured yet.
 // Its file would soon grow back after a defragmentation. Other compactors usually leave much less history.
-func (p *planner) willHistoryReuseFreePages(status *memberapi.Etcd) bool {
-	if !p.CompactWhenNeeded || status.Usage == nil || status.DBSize > status.Quota/5*4 {
+func willHistoryReuseFreePages(c *state.Cluster, status *memberapi.Etcd) bool {
+	if !c.CompactWhenNeeded || status.Usage == nil || status.DBSize > status.Quota/5*4 {
 		return false
 	}
 	u := state.DatabaseUsage{Usage: *status.Usage, Quota: status.Quota}

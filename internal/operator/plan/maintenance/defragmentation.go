@@ -1,4 +1,4 @@
-package plan
+package maintenance
 
 import (
 	"fmt"
@@ -6,75 +6,78 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
+	"github.com/quorate/quorate/internal/operator/plan/membership"
+	"github.com/quorate/quorate/internal/operator/plan/rollout"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// defragmentMembers reclaims free space, one member at a time and the leader last, when no more urgent work is left. A
+// DefragmentMembers reclaims free space, one member at a time and the leader last, when no more urgent work is left. A
 // member serves no requests while it defragments, so it is drained first, as for a restart.
-func defragmentMembers(p *planner) *Decision {
-	voter, cause, ok := p.nextToDefragment()
+func DefragmentMembers(c *state.Cluster) *decision.Decision {
+	voter, cause, ok := NextToDefragment(c)
 	if !ok {
 		return nil
 	}
-	if d := p.checkLastDefragmentations(); d != nil {
+	if d := CheckLastDefragmentations(c); d != nil {
 		return d
 	}
-	return p.defragmentVoter(voter, cause, reason.Defragmenting)
+	return defragmentVoter(c, voter, cause, reason.Defragmenting)
 }
 
-// reportInvalidSchedule reports a defragmentation schedule or time zone that the API server accepts, but the parser does not.
-func reportInvalidSchedule(p *planner) *Decision {
-	if p.Defragmentation.ScheduleError == "" {
+// ReportInvalidSchedule reports a defragmentation schedule or time zone that the API server accepts, but the parser does not.
+func ReportInvalidSchedule(c *state.Cluster) *decision.Decision {
+	if c.Defragmentation.ScheduleError == "" {
 		return nil
 	}
-	return blocked(reason.BadConfig, fmt.Sprintf(
+	return decision.Blocked(reason.BadConfig, fmt.Sprintf(
 		"Invalid spec.maintenance.defragmentation.%s. Correct it. Until then, members are defragmented only on request or when the database is full.",
-		p.Defragmentation.ScheduleError))
+		c.Defragmentation.ScheduleError))
 }
 
 // defragmentVoter returns the next step in defragmenting a voter.
-func (p *planner) defragmentVoter(voter state.ListedMember, cause string, reasonCode reason.Reason) *Decision {
+func defragmentVoter(c *state.Cluster, voter state.ListedMember, cause string, reasonCode reason.Reason) *decision.Decision {
 	requirement := fmt.Sprintf("must be defragmented (%s)", cause)
 	if voter.Replica.Agent.Etcd.Defragmenting {
-		return wait(reasonCode, fmt.Sprintf("%s is being defragmented (%s). It answers no clients until that is done.", voter, cause))
+		return decision.Wait(reasonCode, fmt.Sprintf("%s is being defragmented (%s). It answers no clients until that is done.", voter, cause))
 	}
-	if notReady := p.NotReadyVotersExcept(voter); len(notReady) > 0 {
-		return awaitListed(notReady, reasonCode,
-			fmt.Sprintf("%s %s, once every other voter is healthy and has caught up. Waiting for %s.", voter, requirement, p.ExplainNotReady(notReady)))
+	if notReady := c.NotReadyVotersExcept(voter); len(notReady) > 0 {
+		return decision.AwaitListed(notReady, reasonCode,
+			fmt.Sprintf("%s %s, once every other voter is healthy and has caught up. Waiting for %s.", voter, requirement, c.ExplainNotReady(notReady)))
 	}
-	if len(p.Voters()) > 1 {
-		if d := p.drainVoter(voter, reasonCode, requirement); d != nil {
+	if len(c.Voters()) > 1 {
+		if d := membership.DrainVoter(c, voter, reasonCode, requirement); d != nil {
 			return d
 		}
 	} else {
 		requirement += "; it is the only voter, so clients wait until it is done"
 	}
-	return act(action.Defragment{Name: voter.Replica.Name, ID: voter.Entry.ID}, reasonCode, fmt.Sprintf("%s %s.", voter, requirement))
+	return decision.Act(action.Defragment{Name: voter.Replica.Name, ID: voter.Entry.ID}, reasonCode, fmt.Sprintf("%s %s.", voter, requirement))
 }
 
-// nextToDefragment returns the voter to defragment next, and the cause. A voter whose drain has started keeps its turn.
-func (p *planner) nextToDefragment() (next state.ListedMember, cause string, found bool) {
-	next, found = p.nextToDisrupt(func(l state.ListedMember) bool { return p.defragmentationCause(l) == "" })
-	return next, p.defragmentationCause(next), found
+// NextToDefragment returns the voter to defragment next, and the cause. A voter whose drain has started keeps its turn.
+func NextToDefragment(c *state.Cluster) (next state.ListedMember, cause string, found bool) {
+	next, found = rollout.NextToDisrupt(c, func(l state.ListedMember) bool { return defragmentationCause(c, l) == "" })
+	return next, defragmentationCause(c, next), found
 }
 
 // defragmentationCause explains why a voter needs defragmentation, or returns "" if it does not.
-func (p *planner) defragmentationCause(voter state.ListedMember) string {
+func defragmentationCause(c *state.Cluster, voter state.ListedMember) string {
 	if !voter.IsRunning() {
 		return ""
 	}
-	status, policy := voter.Replica.Agent.Etcd, p.Defragmentation
+	status, policy := voter.Replica.Agent.Etcd, c.Defragmentation
 	free := status.DBSize - status.DBSizeInUse
 	cause := fmt.Sprintf("%s of %s are free", state.FormatMiB(free), state.FormatMiB(status.DBSize))
 	switch {
 	case status.Defragmenting:
 		return cause
-	case len(p.NoSpaceAlarms()) > 0:
+	case len(c.NoSpaceAlarms()) > 0:
 		if isWorthDefragmenting(status) {
 			return cause
 		}
 		return ""
-	case p.willHistoryReuseFreePages(status):
+	case willHistoryReuseFreePages(c, status):
 		return ""
 	case policy.AllowedNow && policy.MinFreePercent > 0 && free >= policy.MinFreeBytes && free*100 >= policy.MinFreePercent*status.DBSize:
 		return cause
@@ -92,22 +95,22 @@ func describeDefragmentFailure(status *memberapi.Etcd) string {
 	return " could not be defragmented: " + status.Defragmented.Error
 }
 
-// checkLastDefragmentations blocks further defragmentation if a member's last one failed or took longer than maxPause.
-func (p *planner) checkLastDefragmentations() *Decision {
-	for _, voter := range p.Voters() {
+// CheckLastDefragmentations blocks further defragmentation if a member's last one failed or took longer than maxPause.
+func CheckLastDefragmentations(c *state.Cluster) *decision.Decision {
+	for _, voter := range c.Voters() {
 		if !voter.IsRunning() || voter.Replica.Agent.Etcd.Defragmented == nil || voter.Replica.Agent.Etcd.Defragmenting {
 			continue
 		}
 		switch last := voter.Replica.Agent.Etcd.Defragmented; {
 		case last.Error != "":
-			return blocked(reason.Defragmenting, fmt.Sprintf(
+			return decision.Blocked(reason.Defragmenting, fmt.Sprintf(
 				"%s%s. Fix the cause, then delete its pod. Until then, no other member is defragmented.",
 				voter, describeDefragmentFailure(voter.Replica.Agent.Etcd)))
-		case last.Seconds > p.Defragmentation.AllowedPauseSeconds(last.Bytes):
-			return blocked(reason.Defragmenting, fmt.Sprintf(
+		case last.Seconds > c.Defragmentation.AllowedPauseSeconds(last.Bytes):
+			return decision.Blocked(reason.Defragmenting, fmt.Sprintf(
 				"Defragmenting %s took %.0f s, longer than spec.maintenance.defragmentation.maxPause (%.0f s). "+
 					"No other member is defragmented. Raise maxPause to continue, or set spec.maintenance.defragmentation.disabled to true.",
-				voter, last.Seconds, p.Defragmentation.AllowedPauseSeconds(last.Bytes)))
+				voter, last.Seconds, c.Defragmentation.AllowedPauseSeconds(last.Bytes)))
 		}
 	}
 	return nil

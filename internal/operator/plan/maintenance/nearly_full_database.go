@@ -1,4 +1,4 @@
-package plan
+package maintenance
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcdsettings"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -18,20 +19,20 @@ const (
 
 func isNearlyFull(size, quota int64) bool { return size > quota/100*etcdsettings.NearlyFullPercent }
 
-// addNearlyFullNote warns before the database reaches its quota. The cluster stays Ready and is not Stalled, because
+// AddNearlyFullNote warns before the database reaches its quota. The cluster stays Ready and is not Stalled, because
 // GitOps tools would take that for a failed deployment. The text has no measured size, so writes do not change the status.
-func (p *planner) addNearlyFullNote(d Decision) Decision {
-	u, ok := p.DatabaseUsage()
-	if !ok || !isNearlyFull(u.LiveBytes+u.HistoryBytes, u.Quota) || len(p.FullDatabases()) > 0 {
+func AddNearlyFullNote(c *state.Cluster, d decision.Decision) decision.Decision {
+	u, ok := c.DatabaseUsage()
+	if !ok || !isNearlyFull(u.LiveBytes+u.HistoryBytes, u.Quota) || len(c.FullDatabases()) > 0 {
 		return d
 	}
-	subject, advice := "Keys and their history", p.fullDatabaseAdvice(u)
+	subject, advice := "Keys and their history", fullDatabaseAdvice(c, u)
 	switch {
 	case isNearlyFull(u.LiveBytes, u.Quota):
 		subject = "Live keys"
-	case p.Paused:
+	case c.Paused:
 		advice = "Quorate does not compact while spec.paused is true."
-	case p.CompactWhenNeeded:
+	case c.CompactWhenNeeded:
 		return d
 	}
 	warning := fmt.Sprintf("%s take more than %d%% of the quota of %s, at which etcd refuses writes. %s",
@@ -45,30 +46,30 @@ func (p *planner) addNearlyFullNote(d Decision) Decision {
 }
 
 // fullDatabaseAdvice explains how to make room in the database.
-func (p *planner) fullDatabaseAdvice(u state.DatabaseUsage) string {
+func fullDatabaseAdvice(c *state.Cluster, u state.DatabaseUsage) string {
 	deleteKeys := "Delete keys that you do not need"
-	if !p.CompactWhenNeeded {
+	if !c.CompactWhenNeeded {
 		if !isNearlyFull(u.LiveBytes, u.Quota) {
-			return enableCompactionAdvice + p.largerQuotaAdvice(u)
+			return enableCompactionAdvice + largerQuotaAdvice(c, u)
 		}
 		deleteKeys += ", and compact the history"
 	}
-	return fmt.Sprintf("%s. `kubectl quorate usage %s` shows the largest prefixes.%s", deleteKeys, p.Members[0].ClusterName(), p.largerQuotaAdvice(u))
+	return fmt.Sprintf("%s. `kubectl quorate usage %s` shows the largest prefixes.%s", deleteKeys, c.Members[0].ClusterName(), largerQuotaAdvice(c, u))
 }
 
 // largerQuotaAdvice names the settings that at least double the quota. It starts with a space, or is empty.
-func (p *planner) largerQuotaAdvice(u state.DatabaseUsage) string {
+func largerQuotaAdvice(c *state.Cluster, u state.DatabaseUsage) string {
 	quota := min(2*u.Quota, maxQuotaBytes) >> 20 << 20
 	if quota <= u.Quota {
 		return ""
 	}
 	var settings, note string
-	if !p.QuotaFollowsVolume || quota > etcdsettings.AdvisedQuotaBytes {
+	if !c.QuotaFollowsVolume || quota > etcdsettings.AdvisedQuotaBytes {
 		settings += " and spec.etcd.quotaBackend to " + state.FormatQuantity(quota)
 	}
-	if size := etcdsettings.VolumeBytesForQuota(quota); size > p.StorageSize {
+	if size := etcdsettings.VolumeBytesForQuota(quota); size > c.StorageSize {
 		settings += " and spec.storage.size to " + state.FormatQuantity(size)
-		if slices.ContainsFunc(p.Members, func(m state.Member) bool { return m.PVC != nil && m.PVC.SizeBytes < size }) {
+		if slices.ContainsFunc(c.Members, func(m state.Member) bool { return m.PVC != nil && m.PVC.SizeBytes < size }) {
 			note = " If the StorageClass cannot expand volumes, also name another in spec.storage.storageClassName."
 		}
 	}

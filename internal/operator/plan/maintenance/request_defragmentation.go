@@ -1,4 +1,4 @@
-package plan
+package maintenance
 
 import (
 	"cmp"
@@ -7,42 +7,44 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
+	"github.com/quorate/quorate/internal/operator/plan/rollout"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// defragmentOnRequest defragments the members that trackRequest has recorded, regardless of thresholds and schedule.
-func defragmentOnRequest(p *planner) *Decision {
-	voter, ok := p.nextToDefragmentOnRequest()
+// DefragmentOnRequest defragments the members that TrackRequest has recorded, regardless of thresholds and schedule.
+func DefragmentOnRequest(c *state.Cluster) *decision.Decision {
+	voter, ok := NextToDefragmentOnRequest(c)
 	if !ok {
 		return nil
 	}
-	return p.defragmentVoter(voter, "as requested", reason.Defragmenting)
+	return defragmentVoter(c, voter, "as requested", reason.Defragmenting)
 }
 
-func (p *planner) nextToDefragmentOnRequest() (state.ListedMember, bool) {
-	if !p.IsRequestRunning(state.OperationDefragment) {
+func NextToDefragmentOnRequest(c *state.Cluster) (state.ListedMember, bool) {
+	if !c.IsRequestRunning(state.OperationDefragment) {
 		return state.ListedMember{}, false
 	}
-	return p.nextToDisrupt(func(l state.ListedMember) bool {
-		return !l.IsRunning() || !slices.ContainsFunc(p.Record.Request.Defragmentations, func(d state.RequestedDefragmentation) bool {
+	return rollout.NextToDisrupt(c, func(l state.ListedMember) bool {
+		return !l.IsRunning() || !slices.ContainsFunc(c.Record.Request.Defragmentations, func(d state.RequestedDefragmentation) bool {
 			return d.Member == l.Replica.Name && d.IsPending()
 		})
 	})
 }
 
-func (p *planner) admitDefragmentation(record state.RequestRecord) *Decision {
-	if obstacle := p.describeDefragmentationObstacle(); obstacle != "" {
+func admitDefragmentation(c *state.Cluster, record state.RequestRecord) *decision.Decision {
+	if obstacle := describeDefragmentationObstacle(c); obstacle != "" {
 		return failRequest(record, obstacle)
 	}
 	var names []string
-	for _, voter := range p.Voters() {
+	for _, voter := range c.Voters() {
 		switch {
 		case isDefragmenting(voter):
 			return failRequest(record, fmt.Sprintf("%s is being defragmented already. Repeat the request when that is done.", voter))
 		case !voter.IsRunning() || !voter.Replica.IsHealthy():
 			return failRequest(record, describeMissingVoter(voter))
-		case p.Request.Member == "" || p.Request.Member == voter.Replica.Name:
+		case c.Request.Member == "" || c.Request.Member == voter.Replica.Name:
 			names = append(names, voter.String())
 			record.Defragmentations = append(record.Defragmentations, state.RequestedDefragmentation{
 				Member: voter.Replica.Name, Number: lastDefragmentation(voter).Number + 1, SizeBeforeBytes: voter.Replica.Agent.Etcd.DBSize,
@@ -53,30 +55,30 @@ func (p *planner) admitDefragmentation(record state.RequestRecord) *Decision {
 }
 
 // trackDefragmentation records the result of a member, or ends a request that cannot continue. Otherwise it returns nil.
-func (p *planner) trackDefragmentation(record state.RequestRecord) *Decision {
+func trackDefragmentation(c *state.Cluster, record state.RequestRecord) *decision.Decision {
 	for i, requested := range record.Defragmentations {
-		switch voter, isVoter := p.findVoter(requested.Member); {
+		switch voter, isVoter := c.FindVoter(requested.Member); {
 		case !requested.IsPending():
-		case !isVoter && p.HasQuorum():
+		case !isVoter && c.HasQuorum():
 			return failRequest(record, fmt.Sprintf("%s was removed. %s", requested.Member, statusAdvice))
 		case !voter.IsRunning():
 		case lastDefragmentation(voter).Number >= requested.Number:
-			return p.recordDefragmentation(record, i, voter)
+			return recordDefragmentation(c, record, i, voter)
 		case lastDefragmentation(voter).Number < requested.Number-1:
 			return failRequest(record, fmt.Sprintf("%s has restarted. %s", voter, statusAdvice))
 		}
 	}
-	if obstacle := cmp.Or(p.describeInactivity(), p.describeDefragmentationObstacle()); obstacle != "" {
+	if obstacle := cmp.Or(describeInactivity(c), describeDefragmentationObstacle(c)); obstacle != "" {
 		return failRequest(record, obstacle)
 	}
-	if record.IdleSeconds > requestPatienceMinutes*60 && !slices.ContainsFunc(p.Voters(), isDefragmenting) {
+	if record.IdleSeconds > requestPatienceMinutes*60 && !slices.ContainsFunc(c.Voters(), isDefragmenting) {
 		return failRequest(record, describeIdleRequest())
 	}
 	return nil
 }
 
 // recordDefragmentation records the result of the voter at index i, and decides whether the next member follows.
-func (p *planner) recordDefragmentation(record state.RequestRecord, i int, voter state.ListedMember) *Decision {
+func recordDefragmentation(c *state.Cluster, record state.RequestRecord, i int, voter state.ListedMember) *decision.Decision {
 	result := lastDefragmentation(voter)
 	if result.Error != "" {
 		return failRequest(record, fmt.Sprintf("%s could not be defragmented: %s. Fix the cause, and repeat the request.", voter, result.Error))
@@ -87,9 +89,9 @@ func (p *planner) recordDefragmentation(record state.RequestRecord, i int, voter
 	switch {
 	case !slices.ContainsFunc(record.Defragmentations, state.RequestedDefragmentation.IsPending):
 		return recordRequest(record, state.RequestCompleted, message)
-	case result.Seconds > p.Defragmentation.AllowedPauseSeconds(result.Bytes):
+	case result.Seconds > c.Defragmentation.AllowedPauseSeconds(result.Bytes):
 		return failRequest(record, fmt.Sprintf("Defragmenting %s took %.0f s, longer than spec.maintenance.defragmentation.maxPause (%.0f s). "+
-			"Raise maxPause, and repeat the request.", voter, result.Seconds, p.Defragmentation.AllowedPauseSeconds(result.Bytes)))
+			"Raise maxPause, and repeat the request.", voter, result.Seconds, c.Defragmentation.AllowedPauseSeconds(result.Bytes)))
 	case record.IdleSeconds-result.Seconds > requestPatienceMinutes*60: // The operator was down.
 		return failRequest(record, describeIdleRequest())
 	default:
@@ -99,17 +101,17 @@ func (p *planner) recordDefragmentation(record state.RequestRecord, i int, voter
 
 // describeDefragmentationObstacle names a state in which an earlier rule holds the cluster, or returns "". An agent
 // that merely does not answer is no obstacle, because one timeout must not end a request.
-func (p *planner) describeDefragmentationObstacle() string {
-	_, mustRestart := p.nextOutdatedVoter()
-	stopped, hasStopped := list.First(p.Voters(), func(l state.ListedMember) bool {
+func describeDefragmentationObstacle(c *state.Cluster) string {
+	_, mustRestart := rollout.NextOutdatedVoter(c)
+	stopped, hasStopped := list.First(c.Voters(), func(l state.ListedMember) bool {
 		return l.Replica == nil || l.Replica.Pod != state.PodRunning || l.Replica.IsCrashLooping() || l.Replica.Agent != nil && !l.IsRunning()
 	})
 	switch {
-	case len(p.NoSpaceAlarms()) > 0:
+	case len(c.NoSpaceAlarms()) > 0:
 		return "A database has reached its quota, so Quorate defragments without a request wherever that helps. " + statusAdvice
-	case mustRestart || p.Template.Changes.Any():
+	case mustRestart || c.Template.Changes.Any():
 		return "A rollout is not complete. " + statusAdvice
-	case p.KeysDiffer():
+	case c.KeysDiffer():
 		return "The data of the members differs. " + statusAdvice
 	case hasStopped:
 		return describeMissingVoter(stopped)

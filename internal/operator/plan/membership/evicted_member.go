@@ -1,4 +1,4 @@
-package plan
+package membership
 
 import (
 	"cmp"
@@ -6,7 +6,9 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
+	"github.com/quorate/quorate/internal/operator/plan/objects"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -15,65 +17,65 @@ const minVotersForRelocation = 3
 
 const relocationCause = "it was evicted, and its volume is still on a cordoned node after the grace period"
 
-// replaceEvictedMember removes a voter whose local volume has stayed on a cordoned node for the grace period. The other
-// membership rules then delete its PVC and add a new member. Until then the rule delays no other, and relocationNote
+// ReplaceEvictedMember removes a voter whose local volume has stayed on a cordoned node for the grace period. The other
+// membership rules then delete its PVC and add a new member. Until then the rule delays no other, and RelocationNote
 // explains the wait. See decision 0081.
-func replaceEvictedMember(p *planner) *Decision {
-	for _, voter := range p.Voters() {
-		if voter.Replica == nil || !p.isRelocationDue(*voter.Replica) {
+func ReplaceEvictedMember(c *state.Cluster) *decision.Decision {
+	for _, voter := range c.Voters() {
+		if voter.Replica == nil || !isRelocationDue(c, *voter.Replica) {
 			continue
 		}
-		if d := p.compareRemainingVoters(voter); d != nil {
+		if d := compareRemainingVoters(c, voter); d != nil {
 			return d
 		}
-		return p.drainAndRemove(voter, reason.ReplacingMember, relocationCause)
+		return drainAndRemove(c, voter, reason.ReplacingMember, relocationCause)
 	}
 	return nil
 }
 
 // isRelocationDue reports whether an evicted replica gives up its volume now. The rule that acts on this depends on how far
-// the replica has come: replaceEvictedMember removes a voter, advanceLearner a learner, and deleteStalePVCs deletes the PVC
+// the replica has come: ReplaceEvictedMember removes a voter, AdvanceLearner a learner, and DeleteStalePVCs deletes the PVC
 // once the member list lacks the replica.
-func (p *planner) isRelocationDue(m state.Member) bool {
-	return m.IsPastGracePeriod() && p.relocationObstacle(m) == "" && p.newPodProblem() == nil
+func isRelocationDue(c *state.Cluster, m state.Member) bool {
+	return m.IsPastGracePeriod() && relocationObstacle(c, m) == "" && objects.NewPodProblem(c) == nil
 }
 
 // relocationObstacle returns a message clause that explains why a replica on a cordoned node is not replaced when its
 // grace period ends, or "" if it is. It needs a member list.
-func (p *planner) relocationObstacle(m state.Member) string {
-	switch voter, isVoter := p.findVoter(m.Name); {
-	case p.KeepEvictedMembers:
+func relocationObstacle(c *state.Cluster, m state.Member) string {
+	switch voter, isVoter := c.FindVoter(m.Name); {
+	case c.KeepEvictedMembers:
 		return "spec.maintenance.nodeDrain.policy is Wait"
 	case m.Eviction == nil:
 		return "it was not evicted from a running cluster"
 	case isVoter:
-		return cmp.Or(p.voterRelocationObstacle(voter), m.Eviction.PlacementObstacle)
-	case p.mayHaveOtherData(m):
+		return cmp.Or(voterRelocationObstacle(c, voter), m.Eviction.PlacementObstacle)
+	case mayHaveOtherData(c, m):
 		return "its volume may have data from before it began to join"
 	default:
 		return m.Eviction.PlacementObstacle
 	}
 }
 
-// mayHaveOtherData reports whether the PVC of a joining member is one that deleteStalePVCs keeps until an agent has read it.
-func (p *planner) mayHaveOtherData(m state.Member) bool {
-	return m.PVC != nil && m.PVC.UserCreated || m.HasUnreadPVC() || m.HasForeignPVC() || p.reportMisplacedPVC(m) != nil
+// mayHaveOtherData reports whether the PVC of a joining member is one that DeleteStalePVCs keeps until an agent has read it.
+func mayHaveOtherData(c *state.Cluster, m state.Member) bool {
+	return m.PVC != nil && m.PVC.UserCreated || m.HasUnreadPVC() || m.HasForeignPVC() || reportMisplacedPVC(c, m) != nil
 }
 
 // voterRelocationObstacle returns the obstacles that protect the quorum and the data. A joining member has none of
 // them: it does not vote, and has at most a copy of the leader's data.
-func (p *planner) voterRelocationObstacle(member state.ListedMember) string {
-	isUnscheduled := func(m state.Member) bool { return !p.IsListed(m) && !m.CanJoin() }
-	switch notReady := p.NotReadyVotersExcept(member); {
-	case len(p.Voters()) < minVotersForRelocation:
+func voterRelocationObstacle(c *state.Cluster, member state.ListedMember) string {
+	isUnscheduled := func(m state.Member) bool { return !c.IsListed(m) && !m.CanJoin() }
+	switch notReady := c.NotReadyVotersExcept(member); {
+	case len(c.Voters()) < minVotersForRelocation:
 		return "the cluster has fewer than three voters"
 	case len(notReady) > 0:
 		return fmt.Sprintf("not all other voters are healthy (%s)", state.JoinListedNames(notReady))
-	case len(p.Learners()) > 0, slices.ContainsFunc(p.FirstMembers(p.sizeWithSurge()), isUnscheduled): // Two pods must not count on one free node.
+	case len(c.Learners()) > 0, slices.ContainsFunc(c.FirstMembers(sizeWithSurge(c)), isUnscheduled): // Two pods must not count on one free node.
 		return "a new member has yet to join"
-	case p.mayNeedVolumeOf(member):
+	case mayNeedVolumeOf(c, member):
 		return "its volume may have data that the cluster needs"
-	case !state.CanCompareHashes(p.VotersInQuorumExcept(member.Entry.ID)):
+	case !state.CanCompareHashes(c.VotersInQuorumExcept(member.Entry.ID)):
 		return "the data of the other voters cannot be compared while they run different versions"
 	default:
 		return ""
@@ -82,56 +84,56 @@ func (p *planner) voterRelocationObstacle(member state.ListedMember) string {
 
 // mayNeedVolumeOf reports whether the data of the other voters is in doubt or at risk. A member that was outvoted, but
 // not proven corrupt, may be the one with the correct keys.
-func (p *planner) mayNeedVolumeOf(member state.ListedMember) bool {
-	return p.HasHashMismatch() || slices.Contains(p.Record.OutvotedMembers, member.Entry.ID) || p.Record.Rewind != nil || p.HasDataOnDeletedPVCs()
+func mayNeedVolumeOf(c *state.Cluster, member state.ListedMember) bool {
+	return c.HasHashMismatch() || slices.Contains(c.Record.OutvotedMembers, member.Entry.ID) || c.Record.Rewind != nil || c.HasDataOnDeletedPVCs()
 }
 
 // compareRemainingVoters returns nil once all other voters have recently reported the same hash. Unlike
 // compareBeforeRemoval it never gives up, because no user has asked for this removal.
-func (p *planner) compareRemainingVoters(evicted state.ListedMember) *Decision {
-	remaining := p.VotersInQuorumExcept(evicted.Entry.ID)
-	if p.AgreeInNewestHash(remaining) && !haveHashesOlderThan(remaining, maxComparisonAgeSeconds) {
+func compareRemainingVoters(c *state.Cluster, evicted state.ListedMember) *decision.Decision {
+	remaining := c.VotersInQuorumExcept(evicted.Entry.ID)
+	if c.AgreeInNewestHash(remaining) && !haveHashesOlderThan(remaining, maxComparisonAgeSeconds) {
 		return nil
 	}
 	message := fmt.Sprintf("%s. Before it is replaced, the data of the other voters is compared.", evicted.Replica.NotReadyMessage())
 	if d := compareKeysOf(remaining, reason.ReplacingMember, message); d != nil && haveHashesOlderThan(remaining, recompareDelaySeconds) {
 		return d
 	}
-	return wait(reason.ReplacingMember, message)
+	return decision.Wait(reason.ReplacingMember, message)
 }
 
-// relocationNote says for each member on a cordoned node whether and when it is replaced, and how to move it by hand.
+// RelocationNote says for each member on a cordoned node whether and when it is replaced, and how to move it by hand.
 // Without a quorum no member can be replaced, and the member's own message has the only remedy.
-func (p *planner) relocationNote() (note string) {
-	if !slices.ContainsFunc(p.Members, state.Member.IsTiedToCordonedNode) || !p.HasQuorum() || p.Paused || p.Hibernated {
+func RelocationNote(c *state.Cluster) (note string) {
+	if !slices.ContainsFunc(c.Members, state.Member.IsTiedToCordonedNode) || !c.HasQuorum() || c.Paused || c.Hibernated {
 		return ""
 	}
 	advice := ""
-	for _, m := range list.Filter(p.Members, state.Member.IsTiedToCordonedNode) {
-		note += p.describeRelocation(m)
-		if voter, isVoter := p.findVoter(m.Name); isVoter {
-			advice = cmp.Or(advice, p.relocationAdvice(voter))
+	for _, m := range list.Filter(c.Members, state.Member.IsTiedToCordonedNode) {
+		note += describeRelocation(c, m)
+		if voter, isVoter := c.FindVoter(m.Name); isVoter {
+			advice = cmp.Or(advice, relocationAdvice(c, voter))
 		} else {
-			advice = cmp.Or(advice, p.lastResort(p.joiningRelocationAdvice(m)))
+			advice = cmp.Or(advice, decision.LastResort(c, joiningRelocationAdvice(c, m)))
 		}
 	}
 	return note + advice
 }
 
 // joiningRelocationAdvice says how to move a learner, or a pod that is no member yet, if Quorate does not.
-func (p *planner) joiningRelocationAdvice(m state.Member) string {
-	if m.PVC == nil || p.relocationObstacle(m) == "" || p.mayHaveOtherData(m) || p.newPodProblem() != nil {
+func joiningRelocationAdvice(c *state.Cluster, m state.Member) string {
+	if m.PVC == nil || relocationObstacle(c, m) == "" || mayHaveOtherData(c, m) || objects.NewPodProblem(c) != nil {
 		return ""
 	}
 	return fmt.Sprintf(" %s is not a voter yet. To move it, provide a node with room for it, and delete PVC %q and the pod.", m.Name, m.PVC.Name)
 }
 
-func (p *planner) describeRelocation(m state.Member) string {
-	switch obstacle := p.relocationObstacle(m); {
+func describeRelocation(c *state.Cluster, m state.Member) string {
+	switch obstacle := relocationObstacle(c, m); {
 	case obstacle != "":
 		return fmt.Sprintf(" %s is not replaced automatically, because %s.", m.Name, obstacle)
-	case p.newPodProblem() != nil:
-		return fmt.Sprintf(" %s is not replaced automatically, because %s", m.Name, p.newPodProblem().Message)
+	case objects.NewPodProblem(c) != nil:
+		return fmt.Sprintf(" %s is not replaced automatically, because %s", m.Name, objects.NewPodProblem(c).Message)
 	case m.IsInGracePeriod():
 		return fmt.Sprintf(" If its node is still cordoned at %s, %s is replaced on another node, unless you set spec.maintenance.nodeDrain.policy to Wait.",
 			m.Eviction.Deadline, m.Name)
@@ -140,11 +142,11 @@ func (p *planner) describeRelocation(m state.Member) string {
 	}
 }
 
-func (p *planner) relocationAdvice(member state.ListedMember) string {
+func relocationAdvice(c *state.Cluster, member state.ListedMember) string {
 	switch {
-	case p.mayNeedVolumeOf(member), !p.CanRemove(member):
+	case mayNeedVolumeOf(c, member), !c.CanRemove(member):
 		return " To move such a member, uncordon its node, wait until the cluster is Ready, and drain the node again."
-	case p.newPodProblem() != nil:
+	case objects.NewPodProblem(c) != nil:
 		return ""
 	default:
 		return " To move a member by hand, see https://github.com/quorate/quorate/blob/main/docs/upgrade-nodes.md#move-a-member-manually."

@@ -1,4 +1,4 @@
-package plan
+package membership
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -20,51 +21,51 @@ const hashRetryDelaySeconds = 600
 // maxComparisonAgeSeconds is how long a comparison is recent enough to allow the removal of a member.
 const maxComparisonAgeSeconds = 600
 
-// repeatHashComparison compares the key hashes again after a member was outvoted for the first time.
-func repeatHashComparison(p *planner) *Decision {
-	comparisons, voters := p.HashComparisons(), len(p.Voters())
+// RepeatHashComparison compares the key hashes again after a member was outvoted for the first time.
+func RepeatHashComparison(c *state.Cluster) *decision.Decision {
+	comparisons, voters := c.HashComparisons(), len(c.Voters())
 	if len(comparisons) == 0 || isOutvotedTwice(comparisons, voters) {
 		return nil
 	}
 	latest, delaySeconds := comparisons[len(comparisons)-1], float64(recompareDelaySeconds)
-	if latest.Repeated || slices.ContainsFunc(p.Voters(), state.ListedMember.FailedToHash) {
+	if latest.Repeated || slices.ContainsFunc(c.Voters(), state.ListedMember.FailedToHash) {
 		delaySeconds = hashRetryDelaySeconds
 	}
 	minority, hasMajority := latest.Minority(voters)
-	if !hasMajority || len(minority) == 0 || !p.areHashesOlderThan(delaySeconds) {
+	if !hasMajority || len(minority) == 0 || !areHashesOlderThan(c, delaySeconds) {
 		return nil
 	}
-	return p.compareKeys(reason.KeysDiffer, hashMismatchMessage(minority, latest)+" Comparing it again.")
+	return compareKeys(c, reason.KeysDiffer, hashMismatchMessage(minority, latest)+" Comparing it again.")
 }
 
-// compareHashesDaily compares the key hashes if no compaction has done so within the interval, which is normally a day.
-func compareHashesDaily(p *planner) *Decision {
-	if p.CompareIntervalSeconds <= 0 || !p.areHashesOlderThan(p.CompareIntervalSeconds) {
+// CompareHashesDaily compares the key hashes if no compaction has done so within the interval, which is normally a day.
+func CompareHashesDaily(c *state.Cluster) *decision.Decision {
+	if c.CompareIntervalSeconds <= 0 || !areHashesOlderThan(c, c.CompareIntervalSeconds) {
 		return nil
 	}
-	return p.compareKeys(reason.ComparingKeys, "Comparing the data of all members: etcd itself does not notice silent disk corruption.")
+	return compareKeys(c, reason.ComparingKeys, "Comparing the data of all members: etcd itself does not notice silent disk corruption.")
 }
 
 // compareBeforeRemoval compares the key hashes before a healthy voter is removed, because it may be the last one with
 // the correct keys. It returns nil once a recent comparison has ended, with any result, or if a voter cannot take part.
-func (p *planner) compareBeforeRemoval(member state.ListedMember, reasonCode reason.Reason, cause string) *Decision {
-	voters := p.Voters()
+func compareBeforeRemoval(c *state.Cluster, member state.ListedMember, reasonCode reason.Reason, cause string) *decision.Decision {
+	voters := c.Voters()
 	cannotHash := func(v state.ListedMember) bool {
 		return !v.IsRunning() || v.Replica.IsDiskStalled() || v.Replica.MakesNoProgress() || v.Replica.Agent.Etcd.Comparing == nil
 	}
-	if p.CompareIntervalSeconds == 0 || slices.ContainsFunc(voters, cannotHash) {
+	if c.CompareIntervalSeconds == 0 || slices.ContainsFunc(voters, cannotHash) {
 		return nil
 	}
 	if hashing := list.Filter(voters, func(v state.ListedMember) bool { return v.Replica.Agent.Etcd.Comparing.Running }); len(hashing) > 0 {
-		return wait(reasonCode,
+		return decision.Wait(reasonCode,
 			fmt.Sprintf("%s must be removed (%s). The data of all members is compared first. %s", member, cause, pendingHashesMessage(hashing)))
 	}
 	round := member.Replica.Agent.Etcd.Comparing.Round
 	allRequested := round > 0 && !slices.ContainsFunc(voters, func(v state.ListedMember) bool { return v.Replica.Agent.Etcd.Comparing.Round != round })
-	if allRequested && !p.areHashesOlderThan(maxComparisonAgeSeconds) {
+	if allRequested && !areHashesOlderThan(c, maxComparisonAgeSeconds) {
 		return nil
 	}
-	return p.compareKeys(reasonCode,
+	return compareKeys(c, reasonCode,
 		fmt.Sprintf("%s must be removed (%s). Checking first that all members have the same data, so that no good copy is lost.", member, cause))
 }
 
@@ -79,8 +80,8 @@ func pendingHashesMessage(hashing []state.ListedMember) string {
 }
 
 // areHashesOlderThan reports whether all voters run, and none has hashed its keys within the given time.
-func (p *planner) areHashesOlderThan(seconds float64) bool {
-	return haveHashesOlderThan(p.Voters(), seconds)
+func areHashesOlderThan(c *state.Cluster, seconds float64) bool {
+	return haveHashesOlderThan(c.Voters(), seconds)
 }
 
 func haveHashesOlderThan(voters []state.ListedMember, seconds float64) bool {
@@ -91,11 +92,11 @@ func haveHashesOlderThan(voters []state.ListedMember, seconds float64) bool {
 
 // compareKeys asks all voters to hash their keys at the same revision. It returns nil if a voter cannot do so, or is
 // already hashing.
-func (p *planner) compareKeys(reasonCode reason.Reason, message string) *Decision {
-	return compareKeysOf(p.Voters(), reasonCode, message)
+func compareKeys(c *state.Cluster, reasonCode reason.Reason, message string) *decision.Decision {
+	return compareKeysOf(c.Voters(), reasonCode, message)
 }
 
-func compareKeysOf(voters []state.ListedMember, reasonCode reason.Reason, message string) *Decision {
+func compareKeysOf(voters []state.ListedMember, reasonCode reason.Reason, message string) *decision.Decision {
 	if !state.CanCompareHashes(voters) {
 		return nil
 	}
@@ -114,5 +115,5 @@ func compareKeysOf(voters []state.ListedMember, reasonCode reason.Reason, messag
 	if len(voters) < 2 || request.Revision < compacted {
 		return nil
 	}
-	return act(request, reasonCode, message)
+	return decision.Act(request, reasonCode, message)
 }

@@ -1,49 +1,50 @@
-package plan
+package membership
 
 import (
 	"fmt"
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// moveOutvotedLeader moves leadership off a member as soon as one comparison outvotes it, because it would send its
+// MoveOutvotedLeader moves leadership off a member as soon as one comparison outvotes it, because it would send its
 // wrong keys to any new member. The member is replaced if a second comparison confirms the result; see
 // state.Cluster.LossEvidence.
-func moveOutvotedLeader(p *planner) *Decision {
-	leader, ok := p.LeaderInQuorum()
-	if outvoted, _ := p.IsOutvoted(leader.Entry.ID); !ok || !outvoted {
+func MoveOutvotedLeader(c *state.Cluster) *decision.Decision {
+	leader, ok := c.LeaderInQuorum()
+	if outvoted, _ := c.IsOutvoted(leader.Entry.ID); !ok || !outvoted {
 		return nil
 	}
-	successor, ok := p.chooseNextLeader(leader)
-	if alsoOutvoted, _ := p.IsOutvoted(successor.Entry.ID); !ok || alsoOutvoted {
+	successor, ok := ChooseNextLeader(c, leader)
+	if alsoOutvoted, _ := c.IsOutvoted(successor.Entry.ID); !ok || alsoOutvoted {
 		return nil
 	}
-	return act(newMoveLeader(leader, successor), reason.KeysDiffer,
+	return decision.Act(NewMoveLeader(leader, successor), reason.KeysDiffer,
 		fmt.Sprintf("%s is the leader, and its data differs from that of the other members. Moving leadership to %s.", leader, successor))
 }
 
-// reportHashMismatch reports the members whose key hash differs, and explains the next step.
-func reportHashMismatch(p *planner) *Decision {
-	comparisons := p.HashComparisons()
+// ReportHashMismatch reports the members whose key hash differs, and explains the next step.
+func ReportHashMismatch(c *state.Cluster) *decision.Decision {
+	comparisons := c.HashComparisons()
 	if len(comparisons) == 0 {
 		return nil
 	}
-	latest, voters := comparisons[len(comparisons)-1], len(p.Voters())
+	latest, voters := comparisons[len(comparisons)-1], len(c.Voters())
 	minority, hasMajority := latest.Minority(voters)
 	switch {
 	case len(minority) == 0:
 		return nil
 	case !hasMajority:
-		return p.checkHashMajority()
-	case !slices.ContainsFunc(minority, func(l state.ListedMember) bool { return !p.HasCorruptKeys(l.Entry.ID) }):
-		// All of the minority is proven corrupt, so removeLostMembers replaces it.
-		return wait(reason.KeysDiffer, hashMismatchMessage(minority, latest)+" Clients may read wrong values from it until it is replaced.")
+		return checkHashMajority(c)
+	case !slices.ContainsFunc(minority, func(l state.ListedMember) bool { return !c.HasCorruptKeys(l.Entry.ID) }):
+		// All of the minority is proven corrupt, so RemoveLostMembers replaces it.
+		return decision.Wait(reason.KeysDiffer, hashMismatchMessage(minority, latest)+" Clients may read wrong values from it until it is replaced.")
 	case isOutvotedTwice(comparisons, voters):
-		return blocked(reason.KeysDiffer, unprovenMismatchMessage(minority))
+		return decision.Blocked(reason.KeysDiffer, unprovenMismatchMessage(minority))
 	default:
-		return wait(reason.KeysDiffer,
+		return decision.Wait(reason.KeysDiffer,
 			hashMismatchMessage(minority, latest)+
 				" Clients may read wrong values from it. Waiting for a second comparison, which decides whether it is replaced. "+
 				"Until then, the cluster is not scaled in.")
@@ -63,16 +64,16 @@ func hashMismatchMessage(minority []state.ListedMember, comparison state.HashCom
 }
 
 // checkHashMajority blocks if the key hashes differ and no hash has a majority, so that the correct keys are unknown.
-func (p *planner) checkHashMajority() *Decision {
-	comparisons := p.HashComparisons()
+func checkHashMajority(c *state.Cluster) *decision.Decision {
+	comparisons := c.HashComparisons()
 	if len(comparisons) == 0 {
 		return nil
 	}
 	latest := comparisons[len(comparisons)-1]
-	if minority, hasMajority := latest.Minority(len(p.Voters())); hasMajority || len(minority) == 0 {
+	if minority, hasMajority := latest.Minority(len(c.Voters())); hasMajority || len(minority) == 0 {
 		return nil
 	}
-	return p.blockedOnceLasted(reason.KeysDiffer, fmt.Sprintf(
+	return decision.BlockedOnceLasted(c, reason.KeysDiffer, fmt.Sprintf(
 		"The data of the members differs, and no majority agrees: the comparison at revision %d gives %d hashes. Quorate changes nothing.",
 		latest.Revision, len(latest.MembersByHash)),
 		compareMembersAdvice+" Then restore a backup from before, or declare the wrong members lost, one at a time: "+

@@ -1,4 +1,4 @@
-package plan
+package membership
 
 import (
 	"fmt"
@@ -7,21 +7,22 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// removeLostMembers removes members whose data is lost, learners first. A lost member is removed before its
+// RemoveLostMembers removes members whose data is lost, learners first. A lost member is removed before its
 // replacement is added, because a lost voter makes the quorum harder to reach for as long as it is listed.
-func removeLostMembers(p *planner) *Decision {
-	var firstPending *Decision
-	for _, member := range append(p.Learners(), p.Voters()...) {
-		evidence := p.LossEvidence(member)
+func RemoveLostMembers(c *state.Cluster) *decision.Decision {
+	var firstPending *decision.Decision
+	for _, member := range append(c.Learners(), c.Voters()...) {
+		evidence := c.LossEvidence(member)
 		if evidence == "" {
 			continue
 		}
-		d := p.drainAndRemove(member, reason.ReplacingMember, evidence)
-		if d.Outcome == OutcomeAct {
+		d := drainAndRemove(c, member, reason.ReplacingMember, evidence)
+		if d.Outcome == decision.OutcomeAct {
 			return d
 		}
 		if firstPending == nil {
@@ -31,14 +32,14 @@ func removeLostMembers(p *planner) *Decision {
 	return firstPending
 }
 
-// disarmCorruptAlarms disarms the CORRUPT alarms of removed members. etcd serves no client requests until then.
-func disarmCorruptAlarms(p *planner) *Decision {
-	for _, id := range p.CorruptAlarms() {
+// DisarmCorruptAlarms disarms the CORRUPT alarms of removed members. etcd serves no client requests until then.
+func DisarmCorruptAlarms(c *state.Cluster) *decision.Decision {
+	for _, id := range c.CorruptAlarms() {
 		if id == 0 {
-			return blocked(reason.MemberLost, anonymousCorruptAlarmMessage)
+			return decision.Blocked(reason.MemberLost, anonymousCorruptAlarmMessage)
 		}
-		if _, listed := p.Etcd.Members.ByID(id); !listed {
-			return act(action.DisarmCorrupt{ID: id}, reason.ReplacingMember, fmt.Sprintf("The member with ID %s is removed. Disarming its CORRUPT alarm.", id))
+		if _, listed := c.Etcd.Members.ByID(id); !listed {
+			return decision.Act(action.DisarmCorrupt{ID: id}, reason.ReplacingMember, fmt.Sprintf("The member with ID %s is removed. Disarming its CORRUPT alarm.", id))
 		}
 	}
 	return nil
@@ -47,13 +48,13 @@ func disarmCorruptAlarms(p *planner) *Decision {
 // checkCorruptAlarmCount blocks if so many voters have CORRUPT alarms that none of them can ever be removed. The
 // advice is to pause first: alarms are disarmed one by one, and Quorate would otherwise replace the members whose
 // alarms are disarmed last.
-func (p *planner) checkCorruptAlarmCount() *Decision {
-	voters := p.Voters()
-	corrupt := list.Filter(voters, func(l state.ListedMember) bool { return p.HasCorruptAlarm(l.Entry.ID) })
+func checkCorruptAlarmCount(c *state.Cluster) *decision.Decision {
+	voters := c.Voters()
+	corrupt := list.Filter(voters, func(l state.ListedMember) bool { return c.HasCorruptAlarm(l.Entry.ID) })
 	if len(corrupt) < 2 || etcd.HasQuorum(len(voters)-len(corrupt), len(voters)-1) {
 		return nil
 	}
-	return blocked(reason.MemberLost, tooManyCorruptAlarmsMessage(corrupt, voters))
+	return decision.Blocked(reason.MemberLost, tooManyCorruptAlarmsMessage(corrupt, voters))
 }
 
 func tooManyCorruptAlarmsMessage(corrupt, voters []state.ListedMember) string {

@@ -1,4 +1,4 @@
-package plan
+package membership
 
 import (
 	"fmt"
@@ -6,34 +6,35 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// awaitUnhealthyMembers waits for voters that are not healthy. An unreachable member does not count as lost, and is
+// AwaitUnhealthyMembers waits for voters that are not healthy. An unreachable member does not count as lost, and is
 // left unchanged.
-func awaitUnhealthyMembers(p *planner) *Decision {
-	unhealthy := slices.DeleteFunc(p.Voters(), func(l state.ListedMember) bool { return l.Replica == nil || l.Replica.IsHealthy() })
+func AwaitUnhealthyMembers(c *state.Cluster) *decision.Decision {
+	unhealthy := slices.DeleteFunc(c.Voters(), func(l state.ListedMember) bool { return l.Replica == nil || l.Replica.IsHealthy() })
 	if len(unhealthy) == 0 {
 		return nil
 	}
 	replicas := list.Map(unhealthy, func(l state.ListedMember) state.Member { return *l.Replica })
-	if d := p.checkHashMajority(); d != nil { // Do not offer a replacement: only the unavailable member can break the tie.
+	if d := checkHashMajority(c); d != nil { // Do not offer a replacement: only the unavailable member can break the tie.
 		d.Message = fmt.Sprintf("%s First bring %s back, and do not replace it: its data can tell who is right.", d.Message, list.Join(state.MemberNames(replicas)))
 		return d
 	}
-	message := fmt.Sprintf("%s Waiting for %s.", p.describeAvailability(), state.NotReadyMessages(replicas))
-	return p.withReplaceAdvice(unhealthy, awaitMembers(replicas, reason.MemberNotReady, message))
+	message := fmt.Sprintf("%s Waiting for %s.", describeAvailability(c), state.NotReadyMessages(replicas))
+	return decision.WithReplaceAdvice(c, unhealthy, decision.AwaitMembers(replicas, reason.MemberNotReady, message))
 }
 
 // describeAvailability says whether a cluster that answers the operator also serves clients. Its members elect a leader
 // before their pods are ready.
-func (p *planner) describeAvailability() string {
-	switch healthy, voters := p.CountHealthyVoters(), len(p.Voters()); {
+func describeAvailability(c *state.Cluster) string {
+	switch healthy, voters := c.CountHealthyVoters(), len(c.Voters()); {
 	case etcd.HasQuorum(healthy, voters):
 		return "The cluster has a quorum."
-	case p.Record.Restore.InProgress():
-		return fmt.Sprintf("EtcdRestore %q has restored the data, and the members are starting.", p.Record.Restore.Name)
+	case c.Record.Restore.InProgress():
+		return fmt.Sprintf("EtcdRestore %q has restored the data, and the members are starting.", c.Record.Restore.Name)
 	default:
 		return fmt.Sprintf("etcd has a leader, but %d of %d voters are not ready for clients.", voters-healthy, voters)
 	}

@@ -1,24 +1,25 @@
-package plan
+package membership
 
 import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// reportWrongPeerURL blocks membership changes while etcd lists a member with a peer URL that is not its pod's. All
+// ReportWrongPeerURL blocks membership changes while etcd lists a member with a peer URL that is not its pod's. All
 // later rules match members to pods by that URL, so they would treat the member as lost and its PVC as stale.
-func reportWrongPeerURL(p *planner) *Decision {
-	var firstConflict *Decision
-	for _, member := range p.ListedMembers() {
-		replica := p.ReplicaAtOtherPeerURL(member)
+func ReportWrongPeerURL(c *state.Cluster) *decision.Decision {
+	var firstConflict *decision.Decision
+	for _, member := range c.ListedMembers() {
+		replica := c.ReplicaAtOtherPeerURL(member)
 		if replica == nil {
 			continue
 		}
-		d := blocked(reason.WrongPeerURL, wrongPeerURLMessage(member, replica))
-		other, urlInUse := p.Etcd.Members.ByPeerURL(replica.PeerURL)
+		d := decision.Blocked(reason.WrongPeerURL, wrongPeerURLMessage(member, replica))
+		other, urlInUse := c.Etcd.Members.ByPeerURL(replica.PeerURL)
 		if !urlInUse {
 			return d
 		}

@@ -1,12 +1,16 @@
-package plan
+package objects
 
-import "github.com/quorate/quorate/api/reason"
+import (
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+)
 
-// skipDeletedCluster changes nothing in a cluster that is being deleted. The garbage collector deletes the objects
+// SkipDeletedCluster changes nothing in a cluster that is being deleted. The garbage collector deletes the objects
 // that the EtcdCluster owns, and the PVCs stay unless it owns them too. Quorate sets no finalizer on an EtcdCluster.
-func skipDeletedCluster(p *planner) *Decision {
-	if !p.Deleting {
+func SkipDeletedCluster(c *state.Cluster) *decision.Decision {
+	if !c.Deleting {
 		return nil
 	}
-	return wait(reason.Deleting, "The EtcdCluster is being deleted. Quorate changes nothing.")
+	return decision.Wait(reason.Deleting, "The EtcdCluster is being deleted. Quorate changes nothing.")
 }

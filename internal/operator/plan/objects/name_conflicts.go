@@ -1,4 +1,4 @@
-package plan
+package objects
 
 import (
 	"cmp"
@@ -7,36 +7,37 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// resolveNameConflicts blocks on objects that have another owner, adopts orphans, and waits for the objects of a
+// ResolveNameConflicts blocks on objects that have another owner, adopts orphans, and waits for the objects of a
 // deleted EtcdCluster to disappear. The members of a formed cluster do not need the client Service, so
-// reportUnappliedObjects reports that one later.
-func resolveNameConflicts(p *planner) *Decision {
-	isRequired := func(o state.Object) bool { return !p.IsFormed() || !o.ClientsOnly }
-	return cmp.Or(p.reportNameConflict(isRequired), adoptOrphans(p), p.awaitObjectDeletion(isRequired))
+// ReportUnappliedObjects reports that one later.
+func ResolveNameConflicts(c *state.Cluster) *decision.Decision {
+	isRequired := func(o state.Object) bool { return !c.IsFormed() || !o.ClientsOnly }
+	return cmp.Or(reportNameConflict(c, isRequired), adoptOrphans(c), awaitObjectDeletion(c, isRequired))
 }
 
 // awaitObjectDeletion waits for the first matching object that is being deleted.
-func (p *planner) awaitObjectDeletion(match func(state.Object) bool) *Decision {
-	for _, o := range p.Objects {
+func awaitObjectDeletion(c *state.Cluster, match func(state.Object) bool) *decision.Decision {
+	for _, o := range c.Objects {
 		if o.State == state.ObjectTerminating && match(o) {
-			return wait(reason.WaitingForGarbageCollection, fmt.Sprintf("Waiting until %s/%s is gone: %s.", o.Kind, o.Name, o.Detail))
+			return decision.Wait(reason.WaitingForGarbageCollection, fmt.Sprintf("Waiting until %s/%s is gone: %s.", o.Kind, o.Name, o.Detail))
 		}
 	}
 	return nil
 }
 
 // reportNameConflict reports the first matching object that does not belong to this cluster.
-func (p *planner) reportNameConflict(match func(state.Object) bool) *Decision {
-	for _, o := range p.Objects {
+func reportNameConflict(c *state.Cluster, match func(state.Object) bool) *decision.Decision {
+	for _, o := range c.Objects {
 		if o.State == state.ObjectNameTaken && match(o) {
 			advice := fmt.Sprintf("Delete this EtcdCluster, and apply it under another name. Or delete that %s if nobody needs it.", o.Kind)
-			if p.IsFormed() {
+			if c.IsFormed() {
 				advice = fmt.Sprintf("Delete that %s if nobody needs it. An EtcdCluster with another name would not have this one's data.", o.Kind)
 			}
-			return blocked(reason.NameTaken,
+			return decision.Blocked(reason.NameTaken,
 				fmt.Sprintf("%s/%s already exists and does not belong to this EtcdCluster: %s. %s", o.Kind, o.Name, o.Detail, advice))
 		}
 	}
@@ -44,11 +45,11 @@ func (p *planner) reportNameConflict(match func(state.Object) bool) *Decision {
 }
 
 // adoptOrphans adopts the objects that Quorate created for a deleted EtcdCluster of the same name.
-func adoptOrphans(p *planner) *Decision {
-	targets := p.objectNamesInState(state.ObjectOrphaned)
+func adoptOrphans(c *state.Cluster) *decision.Decision {
+	targets := objectNamesInState(c, state.ObjectOrphaned)
 	if len(targets) == 0 {
 		return nil
 	}
-	return act(action.Adopt{Objects: targets}, reason.Repairing,
+	return decision.Act(action.Adopt{Objects: targets}, reason.Repairing,
 		fmt.Sprintf("Adopting %s, which a deleted EtcdCluster of the same name left behind.", strings.Join(targets, ", ")))
 }

@@ -1,29 +1,31 @@
-package plan
+package objects
 
 import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// acquireOwnership lets exactly one operator act on a cluster, and records it in the status. See state.Observation.IsOwnedByOther.
-func acquireOwnership(p *planner) *Decision {
+// AcquireOwnership lets exactly one operator act on a cluster, and records it in the status. See state.Observation.IsOwnedByOther.
+func AcquireOwnership(c *state.Cluster) *decision.Decision {
 	switch {
-	case p.IsOwnedByOther(p.Desired.AssignedOperator) && p.Desired.AssignedOperator != "":
-		return wait(reason.OtherOperator, fmt.Sprintf(
+	case c.IsOwnedByOther(c.Desired.AssignedOperator) && c.Desired.AssignedOperator != "":
+		return decision.Wait(reason.OtherOperator, fmt.Sprintf(
 			"The annotation etcd.quorate.dev/operator assigns this cluster to operator %s. This operator, %s, changes nothing.",
-			p.Desired.AssignedOperator, p.ThisOperator))
-	case p.IsOwnedByOther(p.Desired.AssignedOperator):
-		return wait(reason.OtherOperator, fmt.Sprintf(
+			c.Desired.AssignedOperator, c.ThisOperator))
+	case c.IsOwnedByOther(c.Desired.AssignedOperator):
+		return decision.Wait(reason.OtherOperator, fmt.Sprintf(
 			"Operator %s manages this cluster. To let this operator manage it, annotate the EtcdCluster with etcd.quorate.dev/operator=%s.",
-			p.Record.Operator, p.ThisOperator))
-	case p.Record.Operator == p.ThisOperator:
+			c.Record.Operator, c.ThisOperator))
+	case c.Record.Operator == c.ThisOperator:
 		return nil
-	case p.Record.Operator == "":
-		return act(action.AcquireOwnership{}, reason.AcquiringOwnership, fmt.Sprintf("Operator %s now manages this cluster.", p.ThisOperator))
+	case c.Record.Operator == "":
+		return decision.Act(action.AcquireOwnership{}, reason.AcquiringOwnership, fmt.Sprintf("Operator %s now manages this cluster.", c.ThisOperator))
 	default:
-		return act(action.AcquireOwnership{}, reason.AcquiringOwnership,
-			fmt.Sprintf("Operator %s now manages this cluster instead of %s, as the annotation asks.", p.ThisOperator, p.Record.Operator))
+		return decision.Act(action.AcquireOwnership{}, reason.AcquiringOwnership,
+			fmt.Sprintf("Operator %s now manages this cluster instead of %s, as the annotation asks.", c.ThisOperator, c.Record.Operator))
 	}
 }

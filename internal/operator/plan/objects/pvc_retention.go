@@ -1,30 +1,32 @@
-package plan
+package objects
 
 import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// retainPVCs applies a change of spec.storage.whenDeleted to Retain. It runs even while the cluster is paused: it
+// RetainPVCs applies a change of spec.storage.whenDeleted to Retain. It runs even while the cluster is paused: it
 // destroys nothing, and until it has run, deleting the EtcdCluster would delete data that the user wants to keep.
-func retainPVCs(p *planner) *Decision {
-	if !p.OwnerRefsToRemove.DeletableInStatus && len(p.OwnerRefsToRemove.PVCs)+len(p.OwnerRefsToRemove.Secrets) == 0 {
+func RetainPVCs(c *state.Cluster) *decision.Decision {
+	if !c.OwnerRefsToRemove.DeletableInStatus && len(c.OwnerRefsToRemove.PVCs)+len(c.OwnerRefsToRemove.Secrets) == 0 {
 		return nil
 	}
-	return act(action.Retain(p.OwnerRefsToRemove), reason.MarkingVolumes,
-		fmt.Sprintf("Keeping %s when the EtcdCluster is deleted, as spec.storage.whenDeleted asks.", p.OwnerRefsToRemove.Names()))
+	return decision.Act(action.Retain(c.OwnerRefsToRemove), reason.MarkingVolumes,
+		fmt.Sprintf("Keeping %s when the EtcdCluster is deleted, as spec.storage.whenDeleted asks.", c.OwnerRefsToRemove.Names()))
 }
 
-// ownOldVolumes applies spec.storage.whenDeleted: Delete to the PVCs from before a restore. It waits until the restore
+// OwnOldVolumes applies spec.storage.whenDeleted: Delete to the PVCs from before a restore. It waits until the restore
 // is complete, because a rollback needs those PVCs.
-func ownOldVolumes(p *planner) *Decision {
-	if len(p.OwnerRefsToAdd) == 0 || !p.IsFormed() || p.Record.Restore.InProgress() {
+func OwnOldVolumes(c *state.Cluster) *decision.Decision {
+	if len(c.OwnerRefsToAdd) == 0 || !c.IsFormed() || c.Record.Restore.InProgress() {
 		return nil
 	}
-	return act(action.OwnOldVolumes{PVCs: p.OwnerRefsToAdd}, reason.MarkingVolumes, fmt.Sprintf(
+	return decision.Act(action.OwnOldVolumes{PVCs: c.OwnerRefsToAdd}, reason.MarkingVolumes, fmt.Sprintf(
 		"PVC %s from before a restore will be deleted with the EtcdCluster, as spec.storage.whenDeleted asks.",
-		list.JoinQuoted(p.OwnerRefsToAdd)))
+		list.JoinQuoted(c.OwnerRefsToAdd)))
 }

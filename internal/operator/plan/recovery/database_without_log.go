@@ -1,10 +1,11 @@
-package plan
+package recovery
 
 import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -65,49 +66,49 @@ func (s memberSurvey) wouldLoseWrites() bool {
 
 // checkNoWritesLost blocks the recovery if the survivor lacks entries of an intact database or of a learner. It first
 // records the finding on the PVCs of those databases.
-func (p *planner) checkNoWritesLost(survey memberSurvey, survivor state.Member) *Decision {
+func checkNoWritesLost(c *state.Cluster, survey memberSurvey, survivor state.Member) *decision.Decision {
 	ahead := survey.databasesAhead()
 	m, found := mostCompleteDatabase(ahead)
 	if !found {
 		return survey.checkNoLearnerWritesLost(survivor)
 	}
 	if unmarked := list.Filter(ahead, func(m state.Member) bool { return !m.HasUniqueWrites() }); len(unmarked) > 0 {
-		return act(action.MarkUniqueWrites{Members: state.MemberNames(unmarked)}, reason.RecoveringFromSurvivor, fmt.Sprintf(
+		return decision.Act(action.MarkUniqueWrites{Members: state.MemberNames(unmarked)}, reason.RecoveringFromSurvivor, fmt.Sprintf(
 			"Noting on the PVCs of %s that they hold acknowledged writes which %s lacks.",
 			list.Join(state.MemberNames(unmarked)), survivor.Name))
 	}
-	return blocked(reason.QuorumLost, databaseAheadMessage(survivor, m, ahead))
+	return decision.Blocked(reason.QuorumLost, databaseAheadMessage(survivor, m, ahead))
 }
 
 // checkNoLearnerWritesLost blocks the recovery if the survivor lacks entries that a learner has applied.
-func (s memberSurvey) checkNoLearnerWritesLost(survivor state.Member) *Decision {
+func (s memberSurvey) checkNoLearnerWritesLost(survivor state.Member) *decision.Decision {
 	learner, found := s.learnerAhead()
 	if !found {
 		return nil
 	}
-	return blocked(reason.QuorumLost, learnerAheadMessage(survivor, learner))
+	return decision.Blocked(reason.QuorumLost, learnerAheadMessage(survivor, learner))
 }
 
 // checkUnreachableWrites blocks the recovery while a member that is known to have unique writes does not answer.
-func (p *planner) checkUnreachableWrites(survey memberSurvey) *Decision {
+func checkUnreachableWrites(c *state.Cluster, survey memberSurvey) *decision.Decision {
 	unreachable := list.Filter(list.Map(survey.undetermined, absentMember.member), state.Member.HasUniqueWrites)
 	if len(unreachable) == 0 {
 		return nil
 	}
 	names := list.Join(state.MemberNames(unreachable))
-	return p.blockedOnceLasted(reason.QuorumLost,
+	return decision.BlockedOnceLasted(c, reason.QuorumLost,
 		fmt.Sprintf("The recovery would lose acknowledged writes that only the database of %s has, and that member does not answer.", names),
 		fmt.Sprintf("Find the cause with `kubectl describe pod %s`, and fix it. Only if you accept the loss of these writes, delete the PVC and the pod of %s.",
 			unreachable[0].Name, names))
 }
 
 // reportNoSurvivor explains how to restore a cluster in which no member can be the survivor.
-func (p *planner) reportNoSurvivor(cause string) *Decision {
+func reportNoSurvivor(c *state.Cluster, cause string) *decision.Decision {
 	advice := "Restore a backup: apply an EtcdRestore with spec.source: Backup (https://github.com/quorate/quorate/blob/main/docs/restore.md)."
-	if m, found := mostCompleteDatabase(p.Members); found {
+	if m, found := mostCompleteDatabase(c.Members); found {
 		advice = m.RestorableMessage()
 	}
-	return blocked(reason.QuorumLost, fmt.Sprintf("%s, so the cluster cannot be recovered from a member. %s", cause, advice))
+	return decision.Blocked(reason.QuorumLost, fmt.Sprintf("%s, so the cluster cannot be recovered from a member. %s", cause, advice))
 }
 
 func databaseAheadMessage(survivor, m state.Member, ahead []state.Member) string {

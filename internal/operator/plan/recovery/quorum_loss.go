@@ -1,4 +1,4 @@
-package plan
+package recovery
 
 import (
 	"cmp"
@@ -8,44 +8,45 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 const lostQuorumGuide = "https://github.com/quorate/quorate/blob/main/docs/lost-quorum.md"
 
-// reportQuorumLoss explains why a formed cluster answers no linearizable read. It never restarts, removes or wipes a
+// ReportQuorumLoss explains why a formed cluster answers no linearizable read. It never restarts, removes or wipes a
 // member, because without a quorum each of these actions destroys evidence.
-func reportQuorumLoss(p *planner) *Decision {
-	if p.HasQuorum() {
+func ReportQuorumLoss(c *state.Cluster) *decision.Decision {
+	if c.HasQuorum() {
 		return nil
 	}
-	if p.Etcd.QuorumReadOK {
-		return blocked(reason.VolumeMismatch, p.wrongClusterIDMessage())
+	if c.Etcd.QuorumReadOK {
+		return decision.Blocked(reason.VolumeMismatch, wrongClusterIDMessage(c))
 	}
-	if d := reportOperatorUnauthorized(p); d != nil {
+	if d := decision.ReportOperatorUnauthorized(c); d != nil {
 		return d
 	}
-	expected := p.ExpectedMembers()
+	expected := c.ExpectedMembers()
 	if copies := list.Filter(expected, state.Member.HasForeignVolume); len(copies) > 0 {
 		message := copies[0].NotReadyMessage() + "."
 		if moreCopies := copies[1:]; len(moreCopies) > 0 {
 			message += fmt.Sprintf(" The same applies to %s.", list.Join(state.MemberNames(moreCopies)))
 		}
-		return blocked(reason.VolumesCopied, message)
+		return decision.Blocked(reason.VolumesCopied, message)
 	}
-	readError := strings.TrimSuffix(p.Etcd.Error, ".")
-	if p.HasHealthyMajority() {
-		return wait(reason.MembersUnreachable, fmt.Sprintf("etcd did not answer the operator (%s), but most members report that they are healthy, "+
+	readError := strings.TrimSuffix(c.Etcd.Error, ".")
+	if c.HasHealthyMajority() {
+		return decision.Wait(reason.MembersUnreachable, fmt.Sprintf("etcd did not answer the operator (%s), but most members report that they are healthy, "+
 			"so they may still serve clients. If this lasts, check the network between the operator and the pods (port 2379).", readError))
 	}
-	if d := cmp.Or(p.reportPermanentQuorumLoss(expected), p.reportUnknownVoters(expected)); d != nil {
+	if d := cmp.Or(reportPermanentQuorumLoss(c, expected), reportUnknownVoters(c, expected)); d != nil {
 		return d
 	}
 	unhealthy := list.Filter(expected, func(m state.Member) bool { return !m.IsHealthy() })
 	anyStuck := slices.ContainsFunc(unhealthy, func(m state.Member) bool { return m.RefusesToStart() || m.HasLastingProblem() || m.IsEtcdStuck() })
-	if p.Waking && !anyStuck && len(unhealthy) > 0 {
-		return wait(reason.Waking,
+	if c.Waking && !anyStuck && len(unhealthy) > 0 {
+		return decision.Wait(reason.Waking,
 			fmt.Sprintf("The cluster was hibernated, and its members are starting. Waiting for %s.", state.NotReadyMessages(unhealthy)))
 	}
 	message := fmt.Sprintf("No quorum of members answers (%s).", readError)
@@ -54,13 +55,13 @@ func reportQuorumLoss(p *planner) *Decision {
 	}
 	message += " Without a quorum, Quorate does not remove members or delete data."
 	if anyStuck {
-		return blocked(reason.QuorumLost, message+" Fix what stops these members. The cluster recovers by itself as soon as a majority of its members runs.")
+		return decision.Blocked(reason.QuorumLost, message+" Fix what stops these members. The cluster recovers by itself as soon as a majority of its members runs.")
 	}
 	unreachable := list.Filter(expected, func(m state.Member) bool { return m.Pod == state.PodRunning && m.Agent == nil })
 	if len(unreachable) > 0 && !slices.ContainsFunc(expected, state.IsLeaderless) {
-		return wait(reason.MembersUnreachable, message+unreachableAdvice(unreachable))
+		return decision.Wait(reason.MembersUnreachable, message+unreachableAdvice(unreachable))
 	}
-	return wait(reason.QuorumLost, message)
+	return decision.Wait(reason.QuorumLost, message)
 }
 
 // withoutSurvivors omits the members that only lack a leader, because they need no repair. It keeps them if there are no others.
@@ -88,33 +89,20 @@ func unreachableAdvice(unreachable []state.Member) string {
 	}
 }
 
-// vanishedMembers returns the members that their peers still list, but that have neither a pod nor a PVC. Their PVCs
-// were deleted during hibernation, so waking starts no pod for them.
-func (p *planner) vanishedMembers() []state.Member {
-	var vanished []state.Member
-	for i, m := range p.Members {
-		if i >= p.StatefulSetReplicas && m.Pod == state.PodAbsent && m.PVC == nil && len(p.KnownIDs(m)) > 0 {
-			m.Problem = &state.Problem{Reason: reason.MemberLost, Message: m.VolumeLossMessage()}
-			vanished = append(vanished, m)
-		}
-	}
-	return vanished
-}
-
 // reportPermanentQuorumLoss reports that the quorum cannot return by itself: all members with data are up, and all
 // other members have lost their data. An empty volume alone does not prove that, because it may never have stored a member.
-func (p *planner) reportPermanentQuorumLoss(expected []state.Member) *Decision {
-	vanished := p.vanishedMembers()
-	lost := append(list.Filter(expected, p.hasNoUsableData), vanished...)
-	mayReturn := list.Filter(expected, func(m state.Member) bool { return !p.hasNoUsableData(m) && !state.IsLeaderless(m) })
+func reportPermanentQuorumLoss(c *state.Cluster, expected []state.Member) *decision.Decision {
+	vanished := c.VanishedMembers()
+	lost := append(list.Filter(expected, c.HasNoUsableData), vanished...)
+	mayReturn := list.Filter(expected, func(m state.Member) bool { return !c.HasNoUsableData(m) && !state.IsLeaderless(m) })
 	expected = slices.Concat(expected, vanished)
-	survey := p.surveyMembers(nil)
+	survey := surveyMembers(c, nil)
 	if len(lost) == 0 || len(mayReturn) > 0 || len(survey.possibleQuorum()) > 0 {
 		return nil // If the members with data are a quorum, they elect a leader by themselves.
 	}
 	restorable, found := mostCompleteDatabase(lost)
 	if found && len(lost) == len(expected) {
-		return blocked(reason.QuorumLost, fmt.Sprintf(
+		return decision.Blocked(reason.QuorumLost, fmt.Sprintf(
 			"Quorum is lost and does not come back by itself: no member can start. %s Until then, Quorate changes nothing.",
 			restorable.RestorableMessage()))
 	}
@@ -133,7 +121,7 @@ func (p *planner) reportPermanentQuorumLoss(expected []state.Member) *Decision {
 		advice += fmt.Sprintf(" The database of %s can be read, up to revision %d. Nothing is deleted if it goes further than the survivor.",
 			restorable.Name, restorable.Agent.Database.Revision)
 	}
-	return blocked(reason.QuorumLost, fmt.Sprintf(
+	return decision.Blocked(reason.QuorumLost, fmt.Sprintf(
 		"Quorum is lost and does not come back by itself: %d of %d members %s. %s.%s %s, %s Until then, Quorate changes nothing. See %s.",
 		len(lost), len(expected), symptom, state.JoinCauses(list.Map(lost, explainLoss)), survey.corruptionNote(), lead, advice, lostQuorumGuide))
 }
@@ -152,31 +140,23 @@ func hasDamagedDatabase(m state.Member) bool {
 
 // reportUnknownVoters reports that all pods are up, but a quorum needs voters that are not among them. Those voters
 // were added by hand, or Kubernetes was restored from a backup that predates a scale-out.
-func (p *planner) reportUnknownVoters(expected []state.Member) *Decision {
-	survey := p.surveyMembers(nil)
+func reportUnknownVoters(c *state.Cluster, expected []state.Member) *decision.Decision {
+	survey := surveyMembers(c, nil)
 	unknownVoters := survey.unknownMembers.Voters()
 	if len(unknownVoters) == 0 || len(survey.possibleQuorum()) > 0 ||
 		slices.ContainsFunc(expected, func(m state.Member) bool { return !state.IsLeaderless(m) || m.IsDiskStalled() }) {
 		return nil
 	}
-	return p.blockedOnceLasted(reason.QuorumLost,
+	return decision.BlockedOnceLasted(c, reason.QuorumLost,
 		fmt.Sprintf("Quorum is lost, because etcd counts voters that do not answer. %s.", describeUnreachable(nil, unknownVoters)),
 		"Bring them back if you can. If they will never run again, apply an EtcdRestore with spec.source: Survivor that names them in spec.lostMembers. "+
 			"Until then, Quorate changes nothing. See "+lostQuorumGuide+".")
 }
 
-// hasNoUsableData reports whether a member is known to have no data with which it could ever vote again. For an
-// unreachable member, that requires evidence from Kubernetes that its volume is lost. Otherwise, its next pod may
-// still find data.
-func (p *planner) hasNoUsableData(m state.Member) bool {
-	verdict, _ := p.DataVerdict(m)
-	return (verdict == state.VerdictLost || verdict == state.VerdictEmpty) && (m.Agent != nil || m.VolumeLossEvidence != "")
-}
-
-func (p *planner) wrongClusterIDMessage() string {
+func wrongClusterIDMessage(c *state.Cluster) string {
 	return fmt.Sprintf(
 		"The members answer as cluster %s, but this EtcdCluster is cluster %s. Quorate changes nothing. "+
 			"Keep the other cluster's data: set the reclaim policy of its PersistentVolumes to Retain. "+
 			"Then bind the volumes of this cluster again (https://github.com/quorate/quorate/blob/main/docs/volumes.md#bind-a-volume-again).",
-		p.Etcd.ClusterID, p.Record.ClusterID)
+		c.Etcd.ClusterID, c.Record.ClusterID)
 }

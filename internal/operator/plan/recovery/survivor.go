@@ -1,4 +1,4 @@
-package plan
+package recovery
 
 import (
 	"cmp"
@@ -9,33 +9,34 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// recoverFromSurvivor rebuilds a cluster that has lost its quorum from one of its members.
+// RecoverFromSurvivor rebuilds a cluster that has lost its quorum from one of its members.
 //
 // The recovery starts only when every member is reachable, is proven lost, or is declared lost by the user. The
-// survivor forces a new cluster only after the lost members are fenced. adoptExistingData records its new timeline, and
+// survivor forces a new cluster only after the lost members are fenced. lifecycle.AdoptExistingData records its new timeline, and
 // the membership rules grow the single-member cluster back to its size.
-func recoverFromSurvivor(p *planner) *Decision {
-	if !p.IsFormed() || p.Etcd.QuorumReadOK && !p.HasQuorum() {
+func RecoverFromSurvivor(c *state.Cluster) *decision.Decision {
+	if !c.IsFormed() || c.Etcd.QuorumReadOK && !c.HasQuorum() {
 		return nil
 	}
-	record, request := p.Record.Restore, p.RestoreRequest
+	record, request := c.Record.Restore, c.RestoreRequest
 	switch {
 	case record.InProgress() && record.FromSurvivor:
-		return p.continueRecovery(record)
+		return continueRecovery(c, record)
 	case record.InProgress():
 		return nil
-	case len(p.haltedMembers("")) > 0:
-		return p.resumeEtcd(p.haltedMembers(""), "No recovery from a survivor is under way")
-	case p.HasQuorum():
+	case len(haltedMembers(c, "")) > 0:
+		return resumeEtcd(c, haltedMembers(c, ""), "No recovery from a survivor is under way")
+	case c.HasQuorum():
 		return nil
-	case request != nil && request.FromSurvivor && !p.isRestoreCompleted(request):
-		return p.beginRecovery(request)
-	case request == nil && p.AutoRecover && p.QuorumLossTimedOut:
-		return p.requestRecovery()
+	case request != nil && request.FromSurvivor && !c.IsRestoreCompleted(request):
+		return beginRecovery(c, request)
+	case request == nil && c.AutoRecover && c.QuorumLossTimedOut:
+		return requestRecovery(c)
 	default:
 		return nil
 	}
@@ -43,29 +44,29 @@ func recoverFromSurvivor(p *planner) *Decision {
 
 // haltedMembers returns the members whose etcd is halted, except those halted for the EtcdRestore with the given UID.
 // It omits members that predate a recovery or, with a quorum, are no longer listed, because their PVCs are deleted instead.
-func (p *planner) haltedMembers(exceptUID string) []state.Member {
-	return list.Filter(p.Members, func(m state.Member) bool {
-		if m.Agent == nil || m.Agent.State != memberapi.StateHalted || m.Agent.Volume.Halted == exceptUID || p.PredatesRecovery(m) {
+func haltedMembers(c *state.Cluster, exceptUID string) []state.Member {
+	return list.Filter(c.Members, func(m state.Member) bool {
+		if m.Agent == nil || m.Agent.State != memberapi.StateHalted || m.Agent.Volume.Halted == exceptUID || c.PredatesRecovery(m) {
 			return false
 		}
-		_, isListed := p.Etcd.Members.ByID(state.AuthorizedMemberID(m))
-		return isListed || !p.Etcd.QuorumReadOK
+		_, isListed := c.Etcd.Members.ByID(state.AuthorizedMemberID(m))
+		return isListed || !c.Etcd.QuorumReadOK
 	})
 }
 
-func (p *planner) resumeEtcd(members []state.Member, cause string) *Decision {
+func resumeEtcd(c *state.Cluster, members []state.Member, cause string) *decision.Decision {
 	names := state.MemberNames(members)
-	return act(action.HaltEtcd{Members: names, RestoreUID: ""}, reason.RollingBackRestore,
+	return decision.Act(action.HaltEtcd{Members: names, RestoreUID: ""}, reason.RollingBackRestore,
 		fmt.Sprintf("%s. Starting etcd on %s again.", cause, list.Join(names)))
 }
 
 // beginRecovery records the EtcdRestore as in progress once its preconditions are met.
-func (p *planner) beginRecovery(request *state.RestoreRequest) *Decision {
-	survey := p.surveyMembers(request.LostMembers)
-	if d := p.checkRecoveryPreconditions(survey, request.Name); d != nil {
+func beginRecovery(c *state.Cluster, request *state.RestoreRequest) *decision.Decision {
+	survey := surveyMembers(c, request.LostMembers)
+	if d := checkRecoveryPreconditions(c, survey, request.Name); d != nil {
 		return d
 	}
-	return act(action.BeginRestore{Name: request.Name, UID: request.UID, Epoch: p.Record.Epoch}, reason.RecoveringFromSurvivor, fmt.Sprintf(
+	return decision.Act(action.BeginRestore{Name: request.Name, UID: request.UID, Epoch: c.Record.Epoch}, reason.RecoveringFromSurvivor, fmt.Sprintf(
 		"Quorum is lost for good. EtcdRestore %q recovers the cluster from %s.",
 		request.Name, describeCandidates(list.Filter(survey.membersWithData, state.Member.IsVoter))))
 }
@@ -79,55 +80,55 @@ func describeCandidates(members []state.Member) string {
 
 // requestRecovery creates the EtcdRestore for spec.quorumLoss.policy: Survivor. The preconditions are the same as for a
 // manual recovery without spec.lostMembers.
-func (p *planner) requestRecovery() *Decision {
-	survey := p.surveyMembers(nil)
-	if d := p.checkRecoveryPreconditions(survey, ""); d != nil {
-		if d.Outcome == OutcomeWait {
+func requestRecovery(c *state.Cluster) *decision.Decision {
+	survey := surveyMembers(c, nil)
+	if d := checkRecoveryPreconditions(c, survey, ""); d != nil {
+		if d.Outcome == decision.OutcomeWait {
 			return nil
 		}
 		return d
 	}
-	return act(action.CreateRestore{}, reason.RecoveringFromSurvivor,
+	return decision.Act(action.CreateRestore{}, reason.RecoveringFromSurvivor,
 		"Quorum is lost for good, and spec.quorumLoss.policy is Survivor. Creating an EtcdRestore with spec.source: Survivor.")
 }
 
 // continueRecovery returns the next step of a recovery that is in progress.
-func (p *planner) continueRecovery(record *state.RestoreRecord) *Decision {
-	if p.HasQuorum() {
-		return p.completeRecovery(record)
+func continueRecovery(c *state.Cluster, record *state.RestoreRecord) *decision.Decision {
+	if c.HasQuorum() {
+		return completeRecovery(c, record)
 	}
 	var declaredLost []etcd.MemberID
-	if !p.isRestoreDeleted(record) {
-		declaredLost = p.RestoreRequest.LostMembers
+	if !c.IsRestoreDeleted(record) {
+		declaredLost = c.RestoreRequest.LostMembers
 	}
-	survey := p.surveyMembers(declaredLost)
-	if p.hasForcedNewCluster(record) {
-		return cmp.Or(p.returnToHaltedMembers(record, survey), p.awaitRecoveredCluster(record, survey))
+	survey := surveyMembers(c, declaredLost)
+	if hasForcedNewCluster(c, record) {
+		return cmp.Or(returnToHaltedMembers(c, record, survey), awaitRecoveredCluster(c, record, survey))
 	}
-	if record.ChosenSurvivor == 0 && (p.isRestoreDeleted(record) || len(survey.possibleQuorum()) > 0) {
-		return p.cancelUnneededRecovery(record)
+	if record.ChosenSurvivor == 0 && (c.IsRestoreDeleted(record) || len(survey.possibleQuorum()) > 0) {
+		return cancelUnneededRecovery(c, record)
 	}
 	if recovering := list.Filter(survey.membersWithData, func(m state.Member) bool {
 		return m.Agent.State != memberapi.StateHalted && m.Agent.Volume.Halted != ""
 	}); len(recovering) > 0 {
-		return wait(reason.RecoveringFromSurvivor, fmt.Sprintf("%s is becoming the new cluster.", list.Join(state.MemberNames(recovering))))
+		return decision.Wait(reason.RecoveringFromSurvivor, fmt.Sprintf("%s is becoming the new cluster.", list.Join(state.MemberNames(recovering))))
 	}
-	if p.hasNoCandidate(survey) && p.isRecoveryAbandoned(record) {
-		return p.cancelImpossibleRecovery(record)
+	if hasNoCandidate(c, survey) && isRecoveryAbandoned(c, record) {
+		return cancelImpossibleRecovery(c, record)
 	}
-	if d := p.cancelForBackup(record, survey); d != nil {
+	if d := cancelForBackup(c, record, survey); d != nil {
 		return d
 	}
-	if d := p.checkRecoveryPreconditions(survey, record.Name); d != nil {
+	if d := checkRecoveryPreconditions(c, survey, record.Name); d != nil {
 		return d
 	}
-	return p.forceNewCluster(record, survey)
+	return forceNewCluster(c, record, survey)
 }
 
 // cancelForBackup cancels a recovery that would lose writes, keep corrupt data or lack space, once the user has asked to
 // restore a backup instead. Halted members then start again.
-func (p *planner) cancelForBackup(record *state.RestoreRecord, survey memberSurvey) *Decision {
-	if record.ChosenSurvivor != 0 || p.RestoreRequest.SupersededBy == "" {
+func cancelForBackup(c *state.Cluster, record *state.RestoreRecord, survey memberSurvey) *decision.Decision {
+	if record.ChosenSurvivor != 0 || c.RestoreRequest.SupersededBy == "" {
 		return nil
 	}
 	var harm string
@@ -141,157 +142,157 @@ func (p *planner) cancelForBackup(record *state.RestoreRecord, survey memberSurv
 	default:
 		return nil
 	}
-	return act(action.CancelRestore{Name: record.Name}, reason.RollingBackRestore,
-		fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q, which %s.", p.RestoreRequest.SupersededBy, record.Name, harm))
+	return decision.Act(action.CancelRestore{Name: record.Name}, reason.RollingBackRestore,
+		fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q, which %s.", c.RestoreRequest.SupersededBy, record.Name, harm))
 }
 
 // hasNoCandidate reports whether no member can ever be the survivor: the state of all members is known, and none with
 // data is a voter.
-func (p *planner) hasNoCandidate(survey memberSurvey) bool {
+func hasNoCandidate(c *state.Cluster, survey memberSurvey) bool {
 	allReported := !slices.ContainsFunc(survey.membersWithData, state.Member.LacksMemberList)
 	return allReported && len(survey.undetermined) == 0 && len(survey.unknownMembers) == 0 && len(list.Filter(survey.membersWithData, state.Member.IsVoter)) == 0
 }
 
 // isRecoveryAbandoned reports whether the user has deleted the EtcdRestore, or has applied another one that restores a
 // backup.
-func (p *planner) isRecoveryAbandoned(record *state.RestoreRecord) bool {
-	return p.isRestoreDeleted(record) || p.RestoreRequest.SupersededBy != ""
+func isRecoveryAbandoned(c *state.Cluster, record *state.RestoreRecord) bool {
+	return c.IsRestoreDeleted(record) || c.RestoreRequest.SupersededBy != ""
 }
 
 // cancelImpossibleRecovery cancels a recovery that can no longer succeed.
-func (p *planner) cancelImpossibleRecovery(record *state.RestoreRecord) *Decision {
+func cancelImpossibleRecovery(c *state.Cluster, record *state.RestoreRecord) *decision.Decision {
 	cause := fmt.Sprintf("EtcdRestore %q was deleted", record.Name)
-	if !p.isRestoreDeleted(record) {
-		cause = fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q", p.RestoreRequest.SupersededBy, record.Name)
+	if !c.IsRestoreDeleted(record) {
+		cause = fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q", c.RestoreRequest.SupersededBy, record.Name)
 	}
-	return p.cancelRecovery(record, cause, " Cancelling the recovery, which cannot be completed.")
+	return cancelRecovery(c, record, cause, " Cancelling the recovery, which cannot be completed.")
 }
 
 // cancelRecovery starts etcd again on the halted members, and then removes the recovery from the status.
-func (p *planner) cancelRecovery(record *state.RestoreRecord, cause, note string) *Decision {
-	if halted := p.haltedMembers(""); len(halted) > 0 {
-		return p.resumeEtcd(halted, cause)
+func cancelRecovery(c *state.Cluster, record *state.RestoreRecord, cause, note string) *decision.Decision {
+	if halted := haltedMembers(c, ""); len(halted) > 0 {
+		return resumeEtcd(c, halted, cause)
 	}
-	return act(action.CancelRestore{Name: record.Name}, reason.RollingBackRestore, cause+"."+note)
+	return decision.Act(action.CancelRestore{Name: record.Name}, reason.RollingBackRestore, cause+"."+note)
 }
 
 // hasForcedNewCluster reports whether this recovery has begun the cluster's timeline.
-func (p *planner) hasForcedNewCluster(record *state.RestoreRecord) bool {
-	return p.Record.Timeline.Request.UID == record.UID
+func hasForcedNewCluster(c *state.Cluster, record *state.RestoreRecord) bool {
+	return c.Record.Timeline.Request.UID == record.UID
 }
 
 // returnToHaltedMembers handles the loss of all data of the new timeline while members of the old one are still halted.
 // It records the old timeline again, so that the next best member forks it.
-func (p *planner) returnToHaltedMembers(record *state.RestoreRecord, survey memberSurvey) *Decision {
-	halted, found := list.First(p.Members, func(m state.Member) bool { return p.PredatesRecovery(m) && m.Agent.Volume.Halted == record.UID })
-	if _, restorable := mostCompleteDatabase(p.Members); !found || restorable || len(survey.membersWithData)+len(survey.undetermined) > 0 {
+func returnToHaltedMembers(c *state.Cluster, record *state.RestoreRecord, survey memberSurvey) *decision.Decision {
+	halted, found := list.First(c.Members, func(m state.Member) bool { return c.PredatesRecovery(m) && m.Agent.Volume.Halted == record.UID })
+	if _, restorable := mostCompleteDatabase(c.Members); !found || restorable || len(survey.membersWithData)+len(survey.undetermined) > 0 {
 		return nil
 	}
-	if d := p.fenceLostMembers(record, survey, halted); d != nil || p.ReportedTimeline(p.Record.ClusterID).ID != 0 {
+	if d := deleteLostMembers(c, record, survey, halted); d != nil || c.ReportedTimeline(c.Record.ClusterID).ID != 0 {
 		return d
 	}
-	return act(p.recordFormed(halted.Agent.Volume.Authorization.ClusterID), reason.RecoveringFromSurvivor, fmt.Sprintf(
-		"The survivor is lost, with all writes of timeline %s. Recovering again from the earlier data, which %s still has.", p.Record.ClusterID, halted.Name))
+	return decision.Act(decision.RecordFormed(c, halted.Agent.Volume.Authorization.ClusterID), reason.RecoveringFromSurvivor, fmt.Sprintf(
+		"The survivor is lost, with all writes of timeline %s. Recovering again from the earlier data, which %s still has.", c.Record.ClusterID, halted.Name))
 }
 
 // awaitRecoveredCluster handles a recovered cluster that does not answer, because it is still starting or has lost its
 // quorum again. A second loss needs a new EtcdRestore, because each one may force a new cluster only once.
-func (p *planner) awaitRecoveredCluster(record *state.RestoreRecord, survey memberSurvey) *Decision {
+func awaitRecoveredCluster(c *state.Cluster, record *state.RestoreRecord, survey memberSurvey) *decision.Decision {
 	starting := survey.possibleQuorum()
 	if len(starting) == 0 {
 		starting = list.Filter(survey.membersWithData, state.Member.IsOpeningDatabase)
 	}
 	if len(starting) > 0 {
-		return wait(reason.RecoveringFromSurvivor, fmt.Sprintf("Waiting for %s to serve the recovered data.", list.Join(state.MemberNames(starting))))
+		return decision.Wait(reason.RecoveringFromSurvivor, fmt.Sprintf("Waiting for %s to serve the recovered data.", list.Join(state.MemberNames(starting))))
 	}
-	if d := p.awaitPossibleQuorum(survey); d != nil {
+	if d := awaitPossibleQuorum(c, survey); d != nil {
 		return d
 	}
-	if p.isRecoveryAbandoned(record) {
-		return p.cancelImpossibleRecovery(record)
+	if isRecoveryAbandoned(c, record) {
+		return cancelImpossibleRecovery(c, record)
 	}
-	if p.hasNoCandidate(survey) {
-		return p.reportNoSurvivor("No voter with data answers")
+	if hasNoCandidate(c, survey) {
+		return reportNoSurvivor(c, "No voter with data answers")
 	}
 	if len(survey.membersWithData) == 0 {
-		return p.reportUndeterminedMembers(survey, record.Name)
+		return reportUndeterminedMembers(c, survey, record.Name)
 	}
 	cause := fmt.Sprintf("EtcdRestore %q has recovered the data, but no quorum of the new cluster answers.", record.Name)
 	if unreachable := describeUnreachable(survey.undetermined, survey.unknownMembers); unreachable != "" {
 		cause += " " + unreachable + "."
 	}
-	return p.awaitUndeterminedMembers(survey, cause, "Bring the members back. Only if one will never run again, delete the EtcdRestore and apply another one.")
+	return awaitUndeterminedMembers(c, survey, cause, "Bring the members back. Only if one will never run again, delete the EtcdRestore and apply another one.")
 }
 
 // cancelUnneededRecovery cancels a recovery whose EtcdRestore was deleted, or whose members are a quorum again.
-func (p *planner) cancelUnneededRecovery(record *state.RestoreRecord) *Decision {
+func cancelUnneededRecovery(c *state.Cluster, record *state.RestoreRecord) *decision.Decision {
 	cause := fmt.Sprintf("EtcdRestore %q was deleted before the recovery", record.Name)
-	if !p.isRestoreDeleted(record) {
+	if !c.IsRestoreDeleted(record) {
 		cause = fmt.Sprintf("EtcdRestore %q is not needed: the members that are back are a quorum", record.Name)
 	}
-	return p.cancelRecovery(record, cause, "")
+	return cancelRecovery(c, record, cause, "")
 }
 
 // forceNewCluster halts the members with data, chooses the one with the most complete log, fences the lost members,
 // and then makes the chosen member a new cluster.
-func (p *planner) forceNewCluster(record *state.RestoreRecord, survey memberSurvey) *Decision {
-	if haltedEarlier := p.haltedMembers(record.UID); len(haltedEarlier) > 0 {
-		return p.resumeEtcd(haltedEarlier, "They were stopped for an earlier EtcdRestore")
+func forceNewCluster(c *state.Cluster, record *state.RestoreRecord, survey memberSurvey) *decision.Decision {
+	if haltedEarlier := haltedMembers(c, record.UID); len(haltedEarlier) > 0 {
+		return resumeEtcd(c, haltedEarlier, "They were stopped for an earlier EtcdRestore")
 	}
 	if running := list.Filter(survey.membersWithData, func(m state.Member) bool { return m.Agent.State != memberapi.StateHalted }); len(running) > 0 {
-		return act(action.HaltEtcd{Members: state.MemberNames(running), RestoreUID: record.UID}, reason.RecoveringFromSurvivor,
+		return decision.Act(action.HaltEtcd{Members: state.MemberNames(running), RestoreUID: record.UID}, reason.RecoveringFromSurvivor,
 			fmt.Sprintf("EtcdRestore %q stops etcd on %s to compare the logs.", record.Name, list.Join(state.MemberNames(running))))
 	}
 	isUnreadable := func(m state.Member) bool { return m.Agent.Log == nil || len(m.Agent.LocalMembers) == 0 }
 	if unreadable := list.Filter(survey.membersWithData, isUnreadable); len(unreadable) > 0 {
-		return blocked(reason.QuorumLost, fmt.Sprintf(
+		return decision.Blocked(reason.QuorumLost, fmt.Sprintf(
 			"Recovery is blocked: the etcd log or the member list of %s cannot be read. "+
 				"See why with kubectl logs. To cancel the recovery, delete EtcdRestore %q.",
 			list.Join(state.MemberNames(unreadable)), record.Name))
 	}
 	survivor, ok := survey.mostCompleteVoter()
 	if !ok {
-		return p.reportNoSurvivor("No voter is left")
+		return reportNoSurvivor(c, "No voter is left")
 	}
 	survivor = survey.preferChosen(record.ChosenSurvivor, survivor)
 	if d := survey.checkSurvivorTrusted(survivor, record.ChosenSurvivor); d != nil {
 		return d
 	}
-	if d := p.checkNoWritesLost(survey, survivor); d != nil {
+	if d := checkNoWritesLost(c, survey, survivor); d != nil {
 		return d
 	}
 	if d := checkRoomForFork(survivor); d != nil {
 		return d
 	}
-	if d := p.fenceLostMembers(record, survey, survivor); d != nil {
+	if d := deleteLostMembers(c, record, survey, survivor); d != nil {
 		return d
 	}
-	fork := p.forkTimeline(new(survivor.Timeline()))
-	return act(action.ForceNewCluster{
+	fork := decision.ForkTimeline(c, new(survivor.Timeline()))
+	return decision.Act(action.ForceNewCluster{
 		Name: survivor.Name, ID: state.AuthorizedMemberID(survivor), RestoreUID: record.UID, Log: *survivor.Agent.Log, Timeline: fork,
 	}, reason.RecoveringFromSurvivor, fmt.Sprintf(
 		"Recovering the cluster from %s, whose log is the most complete (term %d, index %d). The other members start again on new volumes.%s",
 		survivor.Name, survivor.Agent.Log.Term, survivor.Agent.Log.Index, survey.corruptionNote()))
 }
 
-// fenceLostMembers deletes the PVCs and pods of lost members one at a time, and waits for the pods to terminate. Old
+// deleteLostMembers deletes the PVCs and pods of lost members one at a time, and waits for the pods to terminate. Old
 // members that came back together could otherwise form a second cluster.
-func (p *planner) fenceLostMembers(record *state.RestoreRecord, survey memberSurvey, survivor state.Member) *Decision {
+func deleteLostMembers(c *state.Cluster, record *state.RestoreRecord, survey memberSurvey, survivor state.Member) *decision.Decision {
 	terminating := list.Filter(survey.lost, absentMember.isTerminating)
 	for _, m := range survey.lost {
 		if m.canComeBack() && !m.isTerminating() {
-			return act(action.DeleteLostMember{Name: m.Name}, reason.RecoveringFromSurvivor, fmt.Sprintf(
+			return decision.Act(action.DeleteLostMember{Name: m.Name}, reason.RecoveringFromSurvivor, fmt.Sprintf(
 				"%s is lost (%s). EtcdRestore %q deletes its PVC and its pod, so that it cannot come back beside %s.",
 				m, m.evidence, record.Name, survivor.Name))
 		}
 	}
 	if len(terminating) > 0 {
-		return awaitPodTermination(list.Map(terminating, absentMember.member), reason.RecoveringFromSurvivor, fmt.Sprintf(
+		return decision.AwaitPodTermination(list.Map(terminating, absentMember.member), reason.RecoveringFromSurvivor, fmt.Sprintf(
 			"The recovery from %s begins once the pods of %s have stopped. Do not delete them by force: they may still run.",
 			survivor.Name, joinAbsentNames(terminating)))
 	}
 	if len(survey.recreated) > 0 {
-		return wait(reason.RecoveringFromSurvivor, fmt.Sprintf(
+		return decision.Wait(reason.RecoveringFromSurvivor, fmt.Sprintf(
 			"The recovery from %s begins once the new pods of %s report that their volumes are empty.",
 			survivor.Name, joinAbsentNames(survey.recreated)))
 	}
@@ -305,14 +306,14 @@ func (m absentMember) isTerminating() bool {
 
 // completeRecovery ends a recovery once there is a quorum. It cancels the recovery if the quorum returned before a
 // survivor was chosen. Otherwise, it completes the recovery when all members serve.
-func (p *planner) completeRecovery(record *state.RestoreRecord) *Decision {
-	if record.ChosenSurvivor == 0 && !p.hasForcedNewCluster(record) {
-		return p.cancelRecovery(record, fmt.Sprintf("EtcdRestore %q is not needed: etcd answers again", record.Name), "")
+func completeRecovery(c *state.Cluster, record *state.RestoreRecord) *decision.Decision {
+	if record.ChosenSurvivor == 0 && !hasForcedNewCluster(c, record) {
+		return cancelRecovery(c, record, fmt.Sprintf("EtcdRestore %q is not needed: etcd answers again", record.Name), "")
 	}
-	halted := list.Filter(p.Members, func(m state.Member) bool { return m.Agent != nil && m.Agent.State == memberapi.StateHalted })
-	if len(halted) > 0 || !p.areAllMembersServing() {
+	halted := list.Filter(c.Members, func(m state.Member) bool { return m.Agent != nil && m.Agent.State == memberapi.StateHalted })
+	if len(halted) > 0 || !c.AreAllMembersServing() {
 		return nil
 	}
-	return act(action.CompleteRestore{Name: record.Name}, reason.Formed,
+	return decision.Act(action.CompleteRestore{Name: record.Name}, reason.Formed,
 		fmt.Sprintf("EtcdRestore %q is complete: all members serve the recovered data.", record.Name))
 }

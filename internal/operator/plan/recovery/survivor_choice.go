@@ -1,4 +1,4 @@
-package plan
+package recovery
 
 import (
 	"github.com/quorate/quorate/internal/lib/etcd"

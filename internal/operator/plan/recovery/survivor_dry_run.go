@@ -1,4 +1,4 @@
-package plan
+package recovery
 
 import (
 	"cmp"
@@ -7,22 +7,23 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// survivorDryRun describes the possible survivors, and the data that may be lost.
-func (p *planner) survivorDryRun(request *state.RestoreRequest) RestoreStatus {
-	if !p.IsFormed() || p.HasQuorum() {
-		return RestoreStatus{Reason: reason.DryRunBlocked, Message: "It would do nothing: the cluster has a quorum, or was never formed."}
+// SurvivorDryRun describes the possible survivors, and the data that may be lost.
+func SurvivorDryRun(c *state.Cluster, request *state.RestoreRequest) decision.RestoreStatus {
+	if !c.IsFormed() || c.HasQuorum() {
+		return decision.RestoreStatus{Reason: reason.DryRunBlocked, Message: "It would do nothing: the cluster has a quorum, or was never formed."}
 	}
-	survey := p.surveyMembers(request.LostMembers)
+	survey := surveyMembers(c, request.LostMembers)
 	editable := request.Name
 	if request.FromPlugin { // The plugin deletes its dry run.
 		editable = ""
 	}
-	if d := cmp.Or(reportApplyCrash(p), p.checkRecoveryPreconditions(survey, editable)); d != nil {
-		return p.blockedDryRun(d.Message)
+	if d := cmp.Or(ReportApplyCrash(c), checkRecoveryPreconditions(c, survey, editable)); d != nil {
+		return decision.BlockedDryRun(c, d.Message)
 	}
 	voters := list.Filter(survey.membersWithData, state.Member.IsVoter)
 	candidates := list.Map(voters, func(m state.Member) string {
@@ -37,26 +38,26 @@ func (p *planner) survivorDryRun(request *state.RestoreRequest) RestoreStatus {
 	}
 	message := fmt.Sprintf("etcd would be stopped on %s. The cluster would be recovered from %s. The other members would start again on new volumes.",
 		list.Join(state.MemberNames(survey.membersWithData)), survivor)
-	toFence := list.Filter(survey.lost, absentMember.canComeBack)
-	if len(toFence) > 0 {
-		message += fmt.Sprintf(" First, the PVCs and pods of %s would be deleted.", joinAbsentNames(toFence))
+	toDelete := list.Filter(survey.lost, absentMember.canComeBack)
+	if len(toDelete) > 0 {
+		message += fmt.Sprintf(" First, the PVCs and pods of %s would be deleted.", joinAbsentNames(toDelete))
 	}
-	if slices.ContainsFunc(toFence, func(m absentMember) bool { return m.Problem != nil && m.Problem.Reason == reason.NodeNotReady }) {
+	if slices.ContainsFunc(toDelete, func(m absentMember) bool { return m.Problem != nil && m.Problem.Reason == reason.NodeNotReady }) {
 		message += " A pod on a failed node stops only once you delete its Node, and the recovery would wait for that."
 	}
-	if m, found := mostCompleteDatabase(p.Members); found {
+	if m, found := mostCompleteDatabase(c.Members); found {
 		message += fmt.Sprintf(" If the database of %s (revision %d) goes further than that log, the recovery stops there and deletes nothing.",
 			m.Name, m.Agent.Database.Revision)
 	}
 	message += survey.corruptionNote() + " Writes that only other members have would be lost."
-	return RestoreStatus{Reason: reason.DryRun, Message: message + p.describeNewerArchive(voters)}
+	return decision.RestoreStatus{Reason: reason.DryRun, Message: message + describeNewerArchive(c, voters)}
 }
 
 // describeNewerArchive says that the archive goes further than every candidate, or returns "". A candidate's log may have entries
 // that it has not applied, so the loss is not certain.
-func (p *planner) describeNewerArchive(candidates []state.Member) string {
+func describeNewerArchive(c *state.Cluster, candidates []state.Member) string {
 	var archived, applied int64
-	for _, m := range p.Members {
+	for _, m := range c.Members {
 		if m.Agent != nil && m.Agent.Archive != nil {
 			archived = max(archived, m.Agent.Archive.Revision)
 		}

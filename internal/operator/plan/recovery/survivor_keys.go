@@ -1,4 +1,4 @@
-package plan
+package recovery
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -34,8 +35,8 @@ func (s memberSurvey) corruptionNote() string {
 }
 
 // reportNoTrustedVoter blocks an automatic recovery in which every possible survivor was outvoted.
-func (s memberSurvey) reportNoTrustedVoter() *Decision {
-	return blocked(reason.QuorumLost,
+func (s memberSurvey) reportNoTrustedVoter() *decision.Decision {
+	return decision.Blocked(reason.QuorumLost,
 		"Recovery is blocked, because no voter with trusted data is left."+s.corruptionNote()+
 			" Restore a backup: apply an EtcdRestore with spec.source: Backup (https://github.com/quorate/quorate/blob/main/docs/restore.md). "+
 			"To recover with this data all the same, set spec.quorumLoss.policy to Manual and apply an EtcdRestore with spec.source: Survivor.")
@@ -43,7 +44,7 @@ func (s memberSurvey) reportNoTrustedVoter() *Decision {
 
 // checkSurvivorTrusted blocks the recovery if the survivor was outvoted and another voter was not. That voter has a
 // shorter log, so neither is a safe choice. A survivor that was already chosen is kept; see preferChosen.
-func (s memberSurvey) checkSurvivorTrusted(survivor state.Member, chosen etcd.MemberID) *Decision {
+func (s memberSurvey) checkSurvivorTrusted(survivor state.Member, chosen etcd.MemberID) *decision.Decision {
 	trusted := s.trustedVoters()
 	if !s.wasOutvoted(survivor) || len(trusted) == 0 || state.AuthorizedMemberID(survivor) == chosen {
 		return nil
@@ -55,5 +56,5 @@ func (s memberSurvey) checkSurvivorTrusted(survivor state.Member, chosen etcd.Me
 	if survivor.PVC != nil && survivor.Agent.Database != nil {
 		message += " Or keep its data. " + survivor.DatabaseRestoreAdvice()
 	}
-	return blocked(reason.QuorumLost, message)
+	return decision.Blocked(reason.QuorumLost, message)
 }

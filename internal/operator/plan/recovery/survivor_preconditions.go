@@ -1,4 +1,4 @@
-package plan
+package recovery
 
 import (
 	"cmp"
@@ -8,28 +8,30 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
+	"github.com/quorate/quorate/internal/operator/plan/lifecycle"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // checkRecoveryPreconditions blocks or waits while no member may become the survivor. restoreName is the EtcdRestore
 // in which the user can declare members lost, or "" if there is none yet.
-func (p *planner) checkRecoveryPreconditions(survey memberSurvey, restoreName string) *Decision {
-	if d := cmp.Or(p.awaitPossibleQuorum(survey), p.checkFenceNotRequired(), p.checkUnreachableWrites(survey)); d != nil {
+func checkRecoveryPreconditions(c *state.Cluster, survey memberSurvey, restoreName string) *decision.Decision {
+	if d := cmp.Or(awaitPossibleQuorum(c, survey), lifecycle.CheckFenceNotRequired(c), checkUnreachableWrites(c, survey)); d != nil {
 		return d
 	}
 	withoutList := list.Filter(survey.membersWithData, state.Member.LacksMemberList)
 	voters := list.Filter(survey.membersWithData, state.Member.IsVoter)
 	switch {
-	case p.Hibernated:
-		return blocked(reason.QuorumLost, "The cluster is hibernated, so no member can be asked for its data. Set spec.hibernated to false.")
+	case c.Hibernated:
+		return decision.Blocked(reason.QuorumLost, "The cluster is hibernated, so no member can be asked for its data. Set spec.hibernated to false.")
 	case len(survey.undetermined) > 0 || len(survey.unknownMembers) > 0:
-		return p.reportUndeterminedMembers(survey, restoreName)
+		return reportUndeterminedMembers(c, survey, restoreName)
 	case len(withoutList) > 0:
-		return wait(reason.QuorumLost, fmt.Sprintf("Waiting for %s to report who is in the cluster.", list.Join(state.MemberNames(withoutList))))
+		return decision.Wait(reason.QuorumLost, fmt.Sprintf("Waiting for %s to report who is in the cluster.", list.Join(state.MemberNames(withoutList))))
 	case len(voters) == 0:
-		return p.reportNoSurvivor("No voter with data answers")
-	case p.AutoRecover && len(survey.trustedVoters()) == 0:
+		return reportNoSurvivor(c, "No voter with data answers")
+	case c.AutoRecover && len(survey.trustedVoters()) == 0:
 		return survey.reportNoTrustedVoter()
 	default:
 		return nil
@@ -37,7 +39,7 @@ func (p *planner) checkRecoveryPreconditions(survey memberSurvey, restoreName st
 }
 
 // checkRoomForFork blocks the recovery while the survivor has no room for a new log.
-func checkRoomForFork(survivor state.Member) *Decision {
+func checkRoomForFork(survivor state.Member) *decision.Decision {
 	shortfall := survivor.Agent.Volume.ForkShortfall
 	if shortfall <= 0 {
 		return nil
@@ -47,20 +49,20 @@ func checkRoomForFork(survivor state.Member) *Decision {
 	if survivor.PVC != nil && survivor.Agent.Database != nil {
 		message += " Or move to new volumes, without the last entries of its log. " + survivor.DatabaseRestoreAdvice()
 	}
-	return blocked(reason.QuorumLost, message)
+	return decision.Blocked(reason.QuorumLost, message)
 }
 
 // awaitPossibleQuorum waits instead of recovering if the members with data have a leader, or are enough to elect one.
-func (p *planner) awaitPossibleQuorum(survey memberSurvey) *Decision {
+func awaitPossibleQuorum(c *state.Cluster, survey memberSurvey) *decision.Decision {
 	withLeader := list.Filter(survey.membersWithData, func(m state.Member) bool { return m.Agent.Etcd != nil && m.Agent.Etcd.Leader != 0 && !m.IsLearner() })
 	if len(withLeader) > 0 {
-		return wait(reason.MembersUnreachable, fmt.Sprintf(
+		return decision.Wait(reason.MembersUnreachable, fmt.Sprintf(
 			"etcd did not answer the operator, but there is a leader according to %s, so no recovery is needed now. "+
 				"If this lasts, check the network between the operator and the pods.",
 			list.Join(state.MemberNames(withLeader))))
 	}
 	if quorum := survey.possibleQuorum(); len(quorum) > 0 {
-		return wait(reason.QuorumLost, fmt.Sprintf(
+		return decision.Wait(reason.QuorumLost, fmt.Sprintf(
 			"%s have their data and are a quorum. They elect a leader as soon as they reach each other. "+
 				"If they do not, check what is between them: NetworkPolicies, DNS, certificates.",
 			list.Join(state.MemberNames(quorum))))
@@ -69,47 +71,47 @@ func (p *planner) awaitPossibleQuorum(survey memberSurvey) *Decision {
 }
 
 // reportUndeterminedMembers reports the members that may still have data, and explains how to declare them lost.
-func (p *planner) reportUndeterminedMembers(survey memberSurvey, restoreName string) *Decision {
+func reportUndeterminedMembers(c *state.Cluster, survey memberSurvey, restoreName string) *decision.Decision {
 	if len(survey.membersWithData) == 0 {
-		return wait(reason.QuorumLost,
+		return decision.Wait(reason.QuorumLost,
 			fmt.Sprintf("No member with data answers, so the recovery waits. %s.", describeUnreachable(survey.undetermined, survey.unknownMembers)))
 	}
-	undeclarable := list.Filter(survey.undetermined, func(m absentMember) bool { return !p.canDeclareLost(m) })
-	if unread := list.Filter(list.Map(undeclarable, absentMember.member), p.hasPVCBeyondReplicas); len(unread) > 0 {
-		return blocked(reason.QuorumLost, fmt.Sprintf(
+	undeclarable := list.Filter(survey.undetermined, func(m absentMember) bool { return !canDeclareLost(c, m) })
+	if unread := list.Filter(list.Map(undeclarable, absentMember.member), func(m state.Member) bool { return hasPVCBeyondReplicas(c, m) }); len(unread) > 0 {
+		return decision.Blocked(reason.QuorumLost, fmt.Sprintf(
 			"Recovery is blocked: PVC %s may have data, but no pod reads it. To start one, run `kubectl scale statefulset %s --replicas=%d`.",
-			list.JoinQuoted(state.PVCNames(unread)), unread[0].ClusterName(), len(p.Members))+
-			p.lastResort(" Only if its volume is gone or its data is not needed, delete the PVC instead."))
+			list.JoinQuoted(state.PVCNames(unread)), unread[0].ClusterName(), len(c.Members))+
+			decision.LastResort(c, " Only if its volume is gone or its data is not needed, delete the PVC instead."))
 	}
 	if len(undeclarable) > 0 {
-		return p.awaitUndeterminedMembers(survey,
+		return awaitUndeterminedMembers(c, survey,
 			fmt.Sprintf("The recovery cannot begin while a member may have writes that no other has. %s.", describeUnreachable(undeclarable, nil)),
 			"Bring these members back if you can. They cannot be declared lost by spec.lostMembers. "+
 				"Only if a member will never run again, delete its PVC and its pod. These writes are then lost.")
 	}
 	advice := declareLostAdvice(survey, restoreName)
-	d := p.awaitUndeterminedMembers(survey,
+	d := awaitUndeterminedMembers(c, survey,
 		fmt.Sprintf("The recovery cannot begin while a member may still have data. %s.", describeUnreachable(survey.undetermined, survey.unknownMembers)), advice)
-	if d.Outcome == OutcomeWait && slices.ContainsFunc(survey.undetermined, func(m absentMember) bool { return m.Pod == state.PodTerminating }) {
-		d.Message += p.lastResort(" " + advice) // A pod on a dead node never stops.
+	if d.Outcome == decision.OutcomeWait && slices.ContainsFunc(survey.undetermined, func(m absentMember) bool { return m.Pod == state.PodTerminating }) {
+		d.Message += decision.LastResort(c, " "+advice) // A pod on a dead node never stops.
 	}
 	return d
 }
 
 // awaitUndeterminedMembers waits while the pods of these members are only stopping or starting, up to
 // spec.quorumLoss.after. Any other case that lasts needs the user, and gets the advice.
-func (p *planner) awaitUndeterminedMembers(survey memberSurvey, cause, advice string) *Decision {
+func awaitUndeterminedMembers(c *state.Cluster, survey memberSurvey, cause, advice string) *decision.Decision {
 	needsUser := slices.ContainsFunc(survey.undetermined, func(m absentMember) bool { return m.Pod == state.PodRunning || m.Problem != nil })
-	if needsUser || len(survey.undetermined) == 0 || len(survey.unknownMembers) > 0 || p.QuorumLossTimedOut {
-		return p.blockedOnceLasted(reason.QuorumLost, cause, advice)
+	if needsUser || len(survey.undetermined) == 0 || len(survey.unknownMembers) > 0 || c.QuorumLossTimedOut {
+		return decision.BlockedOnceLasted(c, reason.QuorumLost, cause, advice)
 	}
-	return wait(reason.QuorumLost, cause+" Quorate waits for these pods.")
+	return decision.Wait(reason.QuorumLost, cause+" Quorate waits for these pods.")
 }
 
 // hasPVCBeyondReplicas reports whether a member has a PVC at an ordinal for which the StatefulSet creates no pod.
-func (p *planner) hasPVCBeyondReplicas(m state.Member) bool {
-	ordinal := slices.IndexFunc(p.Members, func(other state.Member) bool { return other.Name == m.Name })
-	return ordinal >= p.StatefulSetReplicas && m.PVC != nil && !m.PVC.Deleting
+func hasPVCBeyondReplicas(c *state.Cluster, m state.Member) bool {
+	ordinal := slices.IndexFunc(c.Members, func(other state.Member) bool { return other.Name == m.Name })
+	return ordinal >= c.StatefulSetReplicas && m.PVC != nil && !m.PVC.Deleting
 }
 
 // describeUnreachable lists the members that do not answer, each with the cause and its IDs.

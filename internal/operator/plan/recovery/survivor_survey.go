@@ -1,4 +1,4 @@
-package plan
+package recovery
 
 import (
 	"slices"
@@ -32,15 +32,15 @@ type memberSurvey struct {
 // surveyMembers classifies every replica, whether or not it is listed, because the agents' member lists may be
 // outdated. The user's declaration counts only if canDeclareLost allows it, and it names every ID that the replica may
 // have.
-func (p *planner) surveyMembers(declaredLost []etcd.MemberID) memberSurvey {
-	if p.MemberToReplace != 0 {
-		declaredLost = append(slices.Clone(declaredLost), p.MemberToReplace)
+func surveyMembers(c *state.Cluster, declaredLost []etcd.MemberID) memberSurvey {
+	if c.MemberToReplace != 0 {
+		declaredLost = append(slices.Clone(declaredLost), c.MemberToReplace)
 	}
-	survey := memberSurvey{outvoted: p.Record.OutvotedMembers}
-	for _, m := range p.Members {
-		absent := absentMember{Member: m, ids: p.KnownIDs(m)}
+	survey := memberSurvey{outvoted: c.Record.OutvotedMembers}
+	for _, m := range c.Members {
+		absent := absentMember{Member: m, ids: c.KnownIDs(m)}
 		var verdict state.Verdict
-		if verdict, absent.evidence = p.DataVerdict(m); verdict == state.VerdictUnknown && p.canDeclareLost(absent) && absent.isDeclaredLost(declaredLost) {
+		if verdict, absent.evidence = c.DataVerdict(m); verdict == state.VerdictUnknown && canDeclareLost(c, absent) && absent.isDeclaredLost(declaredLost) {
 			verdict, absent.evidence = state.VerdictLost, "a person declares it lost"
 		}
 		switch verdict {
@@ -54,8 +54,8 @@ func (p *planner) surveyMembers(declaredLost []etcd.MemberID) memberSurvey {
 			survey.recreated = append(survey.recreated, absent)
 		}
 	}
-	for _, listed := range p.MembersListedByAgents() {
-		hasReplica := slices.ContainsFunc(p.Members, func(m state.Member) bool { return slices.Contains(listed.PeerURLs, m.PeerURL) })
+	for _, listed := range c.MembersListedByAgents() {
+		hasReplica := slices.ContainsFunc(c.Members, func(m state.Member) bool { return slices.Contains(listed.PeerURLs, m.PeerURL) })
 		if !hasReplica && !slices.Contains(declaredLost, listed.ID) {
 			survey.unknownMembers = append(survey.unknownMembers, listed)
 		}
@@ -66,8 +66,8 @@ func (p *planner) surveyMembers(declaredLost []etcd.MemberID) memberSurvey {
 // canDeclareLost reports whether the user can declare a member lost by its ID. That is not allowed for a member that
 // was found to have more data than all other members, such as the chosen survivor, because the declaration may predate
 // that finding.
-func (p *planner) canDeclareLost(m absentMember) bool {
-	record := p.Record.Restore
+func canDeclareLost(c *state.Cluster, m absentMember) bool {
+	record := c.Record.Restore
 	chosen := record.InProgress() && slices.Contains(m.ids, record.ChosenSurvivor)
 	return len(m.ids) > 0 && !m.HasUniqueWrites() && !chosen
 }

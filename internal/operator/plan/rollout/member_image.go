@@ -1,4 +1,4 @@
-package plan
+package rollout
 
 import (
 	"fmt"
@@ -6,51 +6,52 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// updateMemberImage replaces the image that a cluster keeps, once a pod has run with the operator's. A pod that cannot
+// UpdateMemberImage replaces the image that a cluster keeps, once a pod has run with the operator's. A pod that cannot
 // pull it stays, so that the kubelet notices when the image appears. The rule needs no quorum, because the kept image may be gone.
-func updateMemberImage(p *planner) *Decision {
-	switch image := p.Image; {
-	case !image.Kept || p.StatefulSetReplicas == state.NoStatefulSet:
+func UpdateMemberImage(c *state.Cluster) *decision.Decision {
+	switch image := c.Image; {
+	case !image.Kept || c.StatefulSetReplicas == state.NoStatefulSet:
 		return nil
-	case image.ValidatorPod != "" && lacksQuota(&p.Observation):
-		return act(action.DeleteObjects{Objects: []string{"Pod/" + image.ValidatorPod}}, reason.UpdatingObjects,
+	case image.ValidatorPod != "" && lacksQuota(&c.Observation):
+		return decision.Act(action.DeleteObjects{Objects: []string{"Pod/" + image.ValidatorPod}}, reason.UpdatingObjects,
 			fmt.Sprintf("Deleting Pod/%s, because a member needs its share of the ResourceQuota.", image.ValidatorPod))
-	case p.Template.Changes.Any() || ExplainUnusableImage(&p.Observation) != "": // A rollout takes the image with it. See updateTemplate.
+	case c.Template.Changes.Any() || ExplainUnusableImage(&c.Observation) != "": // A rollout takes the image with it. See UpdateTemplate.
 		return nil
 	case image.Validation == state.ValidationPassed:
-		return act(action.UpdateImage{Image: image.Desired}, reason.UpdatingObjects,
+		return decision.Act(action.UpdateImage{Image: image.Desired}, reason.UpdatingObjects,
 			fmt.Sprintf("The member image %s works. Each member gets it at its next restart.", image.Desired))
-	case image.Queued || p.isAwaitingPodCreation():
+	case image.Queued || isAwaitingPodCreation(c):
 		return nil
 	}
-	d := p.startImageValidation()
+	d := startImageValidation(c)
 	if d != nil {
-		d.NeedsValidationSlot = !slices.ContainsFunc(p.Members, func(m state.Member) bool { return m.HasLastingProblem() || m.RefusesToStart() })
+		d.NeedsValidationSlot = !slices.ContainsFunc(c.Members, func(m state.Member) bool { return m.HasLastingProblem() || m.RefusesToStart() })
 	}
 	return d
 }
 
 // startImageValidation returns nil if the validation has already started.
-func (p *planner) startImageValidation() *Decision {
-	if p.Image.Validation != "" {
+func startImageValidation(c *state.Cluster) *decision.Decision {
+	if c.Image.Validation != "" {
 		return nil
 	}
-	return act(action.ValidateImage{Image: p.Image.Desired}, reason.MemberImagePending,
-		fmt.Sprintf("Checking whether the member image %s works.", p.Image.Desired))
+	return decision.Act(action.ValidateImage{Image: c.Image.Desired}, reason.MemberImagePending,
+		fmt.Sprintf("Checking whether the member image %s works.", c.Image.Desired))
 }
 
-// isImageUndecided reports whether a rollout must wait to learn which image it uses: the operator's if that works, and
+// IsImageUndecided reports whether a rollout must wait to learn which image it uses: the operator's if that works, and
 // otherwise the kept one.
-func (p *planner) isImageUndecided() bool {
-	return p.Image.Kept && p.Image.Validation != state.ValidationPassed && ExplainUnusableImage(&p.Observation) == ""
+func IsImageUndecided(c *state.Cluster) bool {
+	return c.Image.Kept && c.Image.Validation != state.ValidationPassed && ExplainUnusableImage(&c.Observation) == ""
 }
 
 // isAwaitingPodCreation reports whether the StatefulSet is about to create a pod, whose quota no other pod may take.
-func (p *planner) isAwaitingPodCreation() bool {
-	expected := p.Members[:min(len(p.Members), p.StatefulSetReplicas)]
+func isAwaitingPodCreation(c *state.Cluster) bool {
+	expected := c.Members[:min(len(c.Members), c.StatefulSetReplicas)]
 	return slices.ContainsFunc(expected, func(m state.Member) bool { return m.Pod == state.PodAbsent && m.Problem == nil })
 }
 

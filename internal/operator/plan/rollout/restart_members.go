@@ -1,4 +1,4 @@
-package plan
+package rollout
 
 import (
 	"fmt"
@@ -7,52 +7,56 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/certificates"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
+	"github.com/quorate/quorate/internal/operator/plan/membership"
+	"github.com/quorate/quorate/internal/operator/plan/objects"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// updateTemplate validates a changed spec, and writes it to the pod template unless it is rejected. The rule comes
+// UpdateTemplate validates a changed spec, and writes it to the pod template unless it is rejected. The rule comes
 // early, because a corrected spec must reach the members that the previous spec keeps from running.
-func updateTemplate(p *planner) *Decision {
-	if !p.WasFormed() || p.StatefulSetReplicas == state.NoStatefulSet || !p.Template.Changes.Any() || p.checkSpecChange() != nil {
+func UpdateTemplate(c *state.Cluster) *decision.Decision {
+	if !c.WasFormed() || c.StatefulSetReplicas == state.NoStatefulSet || !c.Template.Changes.Any() || CheckSpecChange(c) != nil {
 		return nil
 	}
-	if p.isImageUndecided() {
-		return p.startImageValidation()
+	if IsImageUndecided(c) {
+		return startImageValidation(c)
 	}
-	switch p.Template.Validation {
+	switch c.Template.Validation {
 	case "":
-		return act(action.ValidateSpec{TemplateHash: p.Template.DesiredHash}, reason.RollingOut,
-			fmt.Sprintf("%s. Checking whether etcd %s accepts it.", p.describeTemplateChanges(), p.NextVersion()))
+		return decision.Act(action.ValidateSpec{TemplateHash: c.Template.DesiredHash}, reason.RollingOut,
+			fmt.Sprintf("%s. Checking whether etcd %s accepts it.", describeTemplateChanges(c), c.NextVersion()))
 	case state.ValidationRunning, state.ValidationFailed:
-		return nil // See checkValidation.
+		return nil // See CheckValidation.
 	}
-	if !p.canSkipPreparation() || p.checkTemplateApproval() != nil {
-		return nil // See nextUpgradeStep and restartOutdatedMembers.
+	if !canSkipPreparation(c) || checkTemplateApproval(c) != nil {
+		return nil // See nextUpgradeStep and RestartOutdatedMembers.
 	}
-	return act(action.UpdateTemplate{TemplateHash: p.Template.DesiredHash}, reason.RollingOut,
-		fmt.Sprintf("%s. Restarting the members one by one.", p.describeTemplateChanges()))
+	return decision.Act(action.UpdateTemplate{TemplateHash: c.Template.DesiredHash}, reason.RollingOut,
+		fmt.Sprintf("%s. Restarting the members one by one.", describeTemplateChanges(c)))
 }
 
-func (p *planner) describeTemplateChanges() string {
-	if changes := p.Template.Changes; len(changes) == 1 && changes.Has(state.FieldRestart) {
+func describeTemplateChanges(c *state.Cluster) string {
+	if changes := c.Template.Changes; len(changes) == 1 && changes.Has(state.FieldRestart) {
 		return "A restart was requested with the current spec"
 	}
-	return "The spec has changed: " + p.Template.Changes.String()
+	return "The spec has changed: " + c.Template.Changes.String()
 }
 
-// checkSpecChange blocks a spec that must not reach the members, because of its version or a quota that is too small.
+// CheckSpecChange blocks a spec that must not reach the members, because of its version or a quota that is too small.
 // It also blocks while the StatefulSet is overridden.
-func (p *planner) checkSpecChange() *Decision {
-	if p.IsOverridden(state.KindStatefulSet) {
-		return reportOverrides(p)
+func CheckSpecChange(c *state.Cluster) *decision.Decision {
+	if c.IsOverridden(state.KindStatefulSet) {
+		return objects.ReportOverrides(c)
 	}
-	if d := p.checkVersionChange(); d != nil {
+	if d := checkVersionChange(c); d != nil {
 		return d
 	}
-	for _, voter := range p.Voters() {
-		if quota := p.Template.QuotaBytes; quota > 0 && voter.IsRunning() &&
-			quota < voter.Replica.Agent.Etcd.Quota && isNearQuota(voter.Replica.Agent.Etcd.DBSize, quota) {
-			return blocked(reason.BadConfig, fmt.Sprintf(
+	for _, voter := range c.Voters() {
+		if quota := c.Template.QuotaBytes; quota > 0 && voter.IsRunning() &&
+			quota < voter.Replica.Agent.Etcd.Quota && state.IsNearQuota(voter.Replica.Agent.Etcd.DBSize, quota) {
+			return decision.Blocked(reason.BadConfig, fmt.Sprintf(
 				"The new quota would be %s, but the database of %s has %s: etcd would refuse all writes. "+
 					"Raise spec.etcd.quotaBackend. Or delete keys, compact and defragment first. %s",
 				state.FormatMiB(quota), voter.Replica.Name, state.FormatMiB(voter.Replica.Agent.Etcd.DBSize), membersKeepRunningNote))
@@ -63,15 +67,15 @@ func (p *planner) checkSpecChange() *Decision {
 
 const membersKeepRunningNote = "The members keep running as they are."
 
-// checkValidation blocks or waits if the validation of a spec change has failed, cannot run, or is still running. No
+// CheckValidation blocks or waits if the validation of a spec change has failed, cannot run, or is still running. No
 // member restarts for such a change.
-func (p *planner) checkValidation() *Decision {
-	if p.isImageUndecided() {
-		return wait(reason.RollingOut, fmt.Sprintf("%s. First checking whether the member image %s works.", p.describeTemplateChanges(), p.Image.Desired))
+func CheckValidation(c *state.Cluster) *decision.Decision {
+	if IsImageUndecided(c) {
+		return decision.Wait(reason.RollingOut, fmt.Sprintf("%s. First checking whether the member image %s works.", describeTemplateChanges(c), c.Image.Desired))
 	}
-	template := p.Template
+	template := c.Template
 	summary := fmt.Sprintf("No member restarts for the new spec (%s), because Kubernetes refuses the pod that validates it", template.Changes)
-	if d := p.reportRejection(action.ValidateSpec{}, summary); d != nil && template.Validation == "" {
+	if d := decision.ReportRejection(c, action.ValidateSpec{}, summary); d != nil && template.Validation == "" {
 		return d
 	}
 	switch {
@@ -80,94 +84,95 @@ func (p *planner) checkValidation() *Decision {
 		if template.Changes.Has(state.FieldEnv) {
 			fields = "spec.podTemplate.env or spec.etcd"
 		}
-		return blocked(reason.BadConfig, fmt.Sprintf(
+		return decision.Blocked(reason.BadConfig, fmt.Sprintf(
 			"etcd %s does not accept the new spec (%s): %s. Correct %s. %s",
-			p.NextVersion(), template.Changes, strings.TrimSuffix(template.ValidationError, "."), fields, membersKeepRunningNote))
+			c.NextVersion(), template.Changes, strings.TrimSuffix(template.ValidationError, "."), fields, membersKeepRunningNote))
 	case template.ValidationProblem != nil:
-		return blocked(template.ValidationProblem.Reason, fmt.Sprintf(
+		return decision.Blocked(template.ValidationProblem.Reason, fmt.Sprintf(
 			"No member restarts for the new spec (%s), because the pod that validates it does not start: %s. "+
 				"If the change is the cause, correct or revert it. %s",
 			template.Changes, strings.TrimSuffix(template.ValidationProblem.Message, "."), membersKeepRunningNote))
 	case template.Validation == state.ValidationRunning:
-		return wait(reason.RollingOut, fmt.Sprintf("Checking whether etcd %s accepts %s.", p.NextVersion(), template.Changes))
+		return decision.Wait(reason.RollingOut, fmt.Sprintf("Checking whether etcd %s accepts %s.", c.NextVersion(), template.Changes))
 	default:
 		return nil
 	}
 }
 
-// restartOutdatedMembers restarts the members whose pods have an outdated spec, one at a time. Members that do not
+// RestartOutdatedMembers restarts the members whose pods have an outdated spec, one at a time. Members that do not
 // serve come first, and the leader comes last.
-func restartOutdatedMembers(p *planner) *Decision {
-	if p.Template.Changes.Any() {
-		if d := p.checkSpecChange(); d != nil {
+func RestartOutdatedMembers(c *state.Cluster) *decision.Decision {
+	if c.Template.Changes.Any() {
+		if d := CheckSpecChange(c); d != nil {
 			return d
 		}
-		if d := p.checkValidation(); d != nil {
+		if d := CheckValidation(c); d != nil {
 			return d
 		}
-		if d := p.reportRejection(action.UpdateTemplate{}, fmt.Sprintf("The StatefulSet cannot be updated to the new spec (%s)", p.Template.Changes)); d != nil {
+		summary := fmt.Sprintf("The StatefulSet cannot be updated to the new spec (%s)", c.Template.Changes)
+		if d := decision.ReportRejection(c, action.UpdateTemplate{}, summary); d != nil {
 			return d
 		}
-		if d := p.nextUpgradeStep(); d != nil {
+		if d := nextUpgradeStep(c); d != nil {
 			return d
 		}
-		return p.checkTemplateApproval()
+		return checkTemplateApproval(c)
 	}
-	voter, ok := p.nextToRestart()
+	voter, ok := NextToRestart(c)
 	if !ok {
 		return nil
 	}
-	return p.restartVoter(voter)
+	return restartVoter(c, voter)
 }
 
 // checkTemplateApproval keeps a supervised change out of the pod template until the user has approved a restart for
 // it. Otherwise, a pod that is recreated for another cause, such as a drain, would be the first to try the change.
-func (p *planner) checkTemplateApproval() *Decision {
-	if !p.Supervised || !p.Etcd.QuorumReadOK || strings.Contains(p.ApprovedRestart, "@"+p.Template.DesiredHash) {
+func checkTemplateApproval(c *state.Cluster) *decision.Decision {
+	if !c.Supervised || !c.Etcd.QuorumReadOK || strings.Contains(c.ApprovedRestart, "@"+c.Template.DesiredHash) {
 		return nil
 	}
-	if slices.ContainsFunc(p.Members, state.Member.MayBeFixedByNewSpec) {
+	if slices.ContainsFunc(c.Members, state.Member.MayBeFixedByNewSpec) {
 		return nil
 	}
-	voter, ok := p.nextOutdatedVoter()
+	voter, ok := NextOutdatedVoter(c)
 	if !ok {
 		return nil
 	}
-	return p.awaitApproval(voter, p.Template.Changes.String())
+	return awaitApproval(c, voter, c.Template.Changes.String())
 }
 
-func (p *planner) awaitApproval(voter state.ListedMember, change string) *Decision {
-	approval := p.requiredApproval(voter)
-	d := blocked(reason.AwaitingApproval, fmt.Sprintf(
+func awaitApproval(c *state.Cluster, voter state.ListedMember, change string) *decision.Decision {
+	approval := requiredApproval(c, voter)
+	d := decision.Blocked(reason.AwaitingApproval, fmt.Sprintf(
 		"%s must restart (%s), and spec.update.mode is Supervised. To approve, annotate the EtcdCluster with etcd.quorate.dev/approve=%s.",
 		voter, change, approval.Value()))
 	d.PendingApproval = &approval
 	return d
 }
 
-// nextToRestart returns the voter to restart next. It returns false until the pod template matches the spec, and while the rollout is queued.
-func (p *planner) nextToRestart() (state.ListedMember, bool) {
-	if p.Template.Changes.Any() || p.isRolloutQueued() {
+// NextToRestart returns the voter to restart next. It returns false until the pod template matches the spec, and while the rollout is queued.
+func NextToRestart(c *state.Cluster) (state.ListedMember, bool) {
+	if c.Template.Changes.Any() || isRolloutQueued(c) {
 		return state.ListedMember{}, false
 	}
-	return p.nextOutdatedVoter()
+	return NextOutdatedVoter(c)
 }
 
-// nextOutdatedVoter returns the first of the voters that need a restart. A follower whose drain has started keeps its turn.
-func (p *planner) nextOutdatedVoter() (state.ListedMember, bool) {
-	return p.nextToDisrupt(func(l state.ListedMember) bool {
-		return l.Replica == nil || l.Replica.RestartChanges == "" || p.removalCause(l) != ""
+// NextOutdatedVoter returns the first of the voters that need a restart. A follower whose drain has started keeps its turn.
+func NextOutdatedVoter(c *state.Cluster) (state.ListedMember, bool) {
+	return NextToDisrupt(c, func(l state.ListedMember) bool {
+		return l.Replica == nil || l.Replica.RestartChanges == "" || membership.RemovalCause(c, l) != ""
 	})
 }
 
-// nextToDisrupt returns the voter with the lowest disruptionRank that is not skipped.
-func (p *planner) nextToDisrupt(skip func(state.ListedMember) bool) (next state.ListedMember, found bool) {
-	if len(p.Voters()) == 2 && p.HasHashMismatch() {
+// NextToDisrupt returns the voter with the lowest disruptionRank that is not skipped.
+func NextToDisrupt(c *state.Cluster, skip func(state.ListedMember) bool) (next state.ListedMember, found bool) {
+	if len(c.Voters()) == 2 && c.HasHashMismatch() {
 		return next, false // Neither voter may be removed, and the quorum needs both.
 	}
 	lowestRank := 0
-	for _, voter := range slices.DeleteFunc(p.Voters(), skip) {
-		if rank := p.disruptionRank(voter); !found || rank <= lowestRank { // The highest ordinal breaks a tie.
+	for _, voter := range slices.DeleteFunc(c.Voters(), skip) {
+		if rank := disruptionRank(c, voter); !found || rank <= lowestRank { // The highest ordinal breaks a tie.
 			next, lowestRank, found = voter, rank, true
 		}
 	}
@@ -176,11 +181,11 @@ func (p *planner) nextToDisrupt(skip func(state.ListedMember) bool) (next state.
 
 // disruptionRank orders restarts and defragmentations: first voters that are out of the quorum, then followers whose
 // drain has started, then other followers, and last the leader.
-func (p *planner) disruptionRank(voter state.ListedMember) int {
+func disruptionRank(c *state.Cluster, voter state.ListedMember) int {
 	switch {
-	case !p.IsInQuorum(voter):
+	case !c.IsInQuorum(voter):
 		return 0
-	case p.Leader() == voter.Entry.ID:
+	case c.Leader() == voter.Entry.ID:
 		return 3
 	case voter.Replica.ClientState == state.ClientsServed:
 		return 2
@@ -191,48 +196,48 @@ func (p *planner) disruptionRank(voter state.ListedMember) int {
 
 // restartVoter returns the next step in restarting a voter. No step is taken until all other voters serve and have
 // caught up.
-func (p *planner) restartVoter(voter state.ListedMember) *Decision {
+func restartVoter(c *state.Cluster, voter state.ListedMember) *decision.Decision {
 	requirement := fmt.Sprintf("must restart (%s)", voter.Replica.RestartChanges)
 	if voter.Replica.Pod != state.PodRunning || voter.Replica.Agent == nil {
-		return awaitListed([]state.ListedMember{voter}, reason.RollingOut,
+		return decision.AwaitListed([]state.ListedMember{voter}, reason.RollingOut,
 			fmt.Sprintf("%s %s. Waiting for %s. No other member restarts before.", voter, requirement, voter.Replica.NotReadyMessage()))
 	}
 	if voter.IsRunning() && voter.Replica.Agent.Etcd.Defragmenting {
-		return wait(reason.RollingOut, fmt.Sprintf("%s %s, once its database is defragmented.", voter, requirement))
+		return decision.Wait(reason.RollingOut, fmt.Sprintf("%s %s, once its database is defragmented.", voter, requirement))
 	}
-	if notReady := p.NotReadyVotersExcept(voter); len(notReady) > 0 {
-		advice := p.splitTrustAdvice()
+	if notReady := c.NotReadyVotersExcept(voter); len(notReady) > 0 {
+		advice := certificates.SplitTrustAdvice(c)
 		if slices.ContainsFunc(notReady, func(l state.ListedMember) bool { return l.Replica != nil && l.Replica.Problem != nil }) {
 			advice = " If the change is the cause, correct or revert it."
 		}
-		return awaitListed(notReady, reason.RollingOut, fmt.Sprintf("%s %s, once every other voter is healthy and has caught up. Waiting for %s.%s",
-			voter, requirement, p.ExplainNotReady(notReady), advice))
+		return decision.AwaitListed(notReady, reason.RollingOut, fmt.Sprintf("%s %s, once every other voter is healthy and has caught up. Waiting for %s.%s",
+			voter, requirement, c.ExplainNotReady(notReady), advice))
 	}
-	if problem := p.newPodProblem(); problem != nil {
-		return awaitProblem(problem,
+	if problem := objects.NewPodProblem(c); problem != nil {
+		return decision.AwaitProblem(problem,
 			"The rollout is on hold, because "+problem.Message+
 				" CA rotation and defragmentation are on hold too. Do not delete pods now: they might not come back.")
 	}
-	if p.IsInQuorum(voter) && p.Supervised && p.ApprovedRestart != p.requiredApproval(voter).Value() {
-		return p.awaitApproval(voter, voter.Replica.RestartChanges)
+	if c.IsInQuorum(voter) && c.Supervised && c.ApprovedRestart != requiredApproval(c, voter).Value() {
+		return awaitApproval(c, voter, voter.Replica.RestartChanges)
 	}
-	if len(p.Voters()) == 1 {
-		return act(action.RestartMember{Name: voter.Replica.Name, ID: voter.Entry.ID}, reason.RollingOut,
+	if len(c.Voters()) == 1 {
+		return decision.Act(action.RestartMember{Name: voter.Replica.Name, ID: voter.Entry.ID}, reason.RollingOut,
 			fmt.Sprintf("%s %s. It is the only voter: clients wait until it is back.", voter, requirement))
 	}
-	if d := p.drainVoter(voter, reason.RollingOut, requirement); d != nil {
+	if d := membership.DrainVoter(c, voter, reason.RollingOut, requirement); d != nil {
 		return d
 	}
-	return act(action.RestartMember{Name: voter.Replica.Name, ID: voter.Entry.ID}, reason.RollingOut,
+	return decision.Act(action.RestartMember{Name: voter.Replica.Name, ID: voter.Entry.ID}, reason.RollingOut,
 		fmt.Sprintf("%s %s. Recreating its pod.", voter, requirement))
 }
 
 // requiredApproval identifies one restart by the member, the desired pod template, and any new CA bundle that the
 // member must load.
-func (p *planner) requiredApproval(voter state.ListedMember) Approval {
-	approval := Approval{Member: voter.Replica.Name, Change: p.Template.DesiredHash}
+func requiredApproval(c *state.Cluster, voter state.ListedMember) decision.Approval {
+	approval := decision.Approval{Member: voter.Replica.Name, Change: c.Template.DesiredHash}
 	if voter.Replica.Trust == state.TrustOnDisk {
-		approval.Change += "-" + p.Certificates.TrustDigest
+		approval.Change += "-" + c.Certificates.TrustDigest
 	}
 	return approval
 }

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 )
 
 // maxSteps is the number of transitions within which a fair run must become quiescent.
@@ -103,13 +103,13 @@ func (s *State) checkQuiescent() string {
 	case s.spec.hibernated:
 		violation = s.checkHibernationOutcome(d)
 	case s.outagesPersist:
-		violation = violationUnless(!s.hasUnreachableMember() || d.Outcome != plan.OutcomeSteady, "a member is not heard of, and it says that all is well")
+		violation = violationUnless(!s.hasUnreachableMember() || d.Outcome != decision.OutcomeSteady, "a member is not heard of, and it says that all is well")
 	case r.annotationsLost && d.Reason == reason.VolumeMismatch: // A user must choose which data to use.
 		violation = violationUnless(!s.anyNode(func(n *node) bool { return n.confirmed }), "volumes that have served are not used")
 	case s.bootstrap.recordedCluster != 0 && r.hasLaterEpochServed():
 		violation = "older data is served in the place of the latest"
 	case s.options.PVCDeletions && s.hasLeader() && !s.anyNode(func(n *node) bool { return n.confirmed }):
-		violation = violationUnless(d.Outcome == plan.OutcomeBlocked && strings.Contains(d.Message, "are being deleted"), "it never serves, and does not say why")
+		violation = violationUnless(d.Outcome == decision.OutcomeBlocked && strings.Contains(d.Message, "are being deleted"), "it never serves, and does not say why")
 	case s.scope != scopeFull || s.bootstrap.recordedCluster == 0:
 		violation = s.checkBootstrapOrRestoreOutcome(d)
 	default:
@@ -122,7 +122,7 @@ func (s *State) checkQuiescent() string {
 }
 
 // checkHibernationOutcome is checkQuiescent for a cluster with spec.hibernated.
-func (s *State) checkHibernationOutcome(d plan.Decision) string {
+func (s *State) checkHibernationOutcome(d decision.Decision) string {
 	if (s.outagesPersist || !s.hasQuorum() || s.hasKeyMismatch()) && s.hasPodOnDeletedPVC() {
 		return violationUnless(strings.Contains(d.Message, "not hibernated yet"), "it waits to hibernate, and does not say so")
 	}
@@ -130,20 +130,20 @@ func (s *State) checkHibernationOutcome(d plan.Decision) string {
 }
 
 // checkFormedOutcome is checkQuiescent for a formed cluster.
-func (s *State) checkFormedOutcome(d plan.Decision) string {
+func (s *State) checkFormedOutcome(d decision.Decision) string {
 	switch {
 	case !s.isRecoverable():
 		return s.checkQuorumLossReported(d)
 	case !s.hasQuorum() && s.anyNode(func(n *node) bool { return n.isStartRefused() && n.canRun() && n.pvc == pvcDeleting }):
 		// Only a new pod would start etcd, but deleting the old pod would destroy the data.
-		return violationUnless(d.Outcome == plan.OutcomeBlocked && strings.Contains(d.Message, "Do not delete the pods of"),
+		return violationUnless(d.Outcome == decision.OutcomeBlocked && strings.Contains(d.Message, "Do not delete the pods of"),
 			"data would end with its pod, and nobody is warned")
 	case s.hasKeyMismatch():
-		return violationUnless(d.Reason == reason.KeysDiffer || s.alarm.id != 0 && d.Outcome == plan.OutcomeBlocked, "the keys differ, and it does not say so")
+		return violationUnless(d.Reason == reason.KeysDiffer || s.alarm.id != 0 && d.Outcome == decision.OutcomeBlocked, "the keys differ, and it does not say so")
 	case s.options.IneffectiveApply:
 		return s.checkOverrideOutcome(d)
 	case s.spec.config == badConfig:
-		return violationUnless(d.Outcome != plan.OutcomeSteady, "etcd refuses what the spec asks for, and it says that all is well")
+		return violationUnless(d.Outcome != decision.OutcomeSteady, "etcd refuses what the spec asks for, and it says that all is well")
 	default:
 		return s.checkMatchesSpec(d)
 	}
@@ -156,7 +156,7 @@ func (s *State) hasPodOnDeletedPVC() bool {
 }
 
 // checkBootstrapOrRestoreOutcome is checkQuiescent for a bootstrap or a restore.
-func (s *State) checkBootstrapOrRestoreOutcome(d plan.Decision) string {
+func (s *State) checkBootstrapOrRestoreOutcome(d decision.Decision) string {
 	switch r, _ := s.restore.(inPlaceRestore); {
 	case s.scope == scopeSurvivor:
 		return s.checkRecoveryOutcome(d)
@@ -165,7 +165,7 @@ func (s *State) checkBootstrapOrRestoreOutcome(d plan.Decision) string {
 	case s.bootstrap.recordedCluster == 0:
 		return "no cluster has formed"
 	case s.isFenced(s.bootstrap.activeToken):
-		return violationUnless(!s.hasLeader() && d.Outcome != plan.OutcomeSteady, "the target of a move never accepts writes")
+		return violationUnless(!s.hasLeader() && d.Outcome != decision.OutcomeSteady, "the target of a move never accepts writes")
 	case s.scope == scopeBootstrap && d.Action != nil:
 		return violationUnless(s.hasQuorum(), "its members change without a quorum")
 	case !s.isRecoverable():
@@ -176,12 +176,12 @@ func (s *State) checkBootstrapOrRestoreOutcome(d plan.Decision) string {
 }
 
 // checkQuorumLossReported checks that the decision reports a permanent quorum loss.
-func (s *State) checkQuorumLossReported(d plan.Decision) string {
+func (s *State) checkQuorumLossReported(d decision.Decision) string {
 	// Members with diverged data still form a quorum that responds.
 	reported := d.Reason == reason.QuorumLost || s.alarm.id != 0
 	// A StatefulSet that is recreated without a quorum is sized by the PVCs, so it can miss members that have no PVC.
 	missesMembers := int(s.sts.replicas) < s.replicasToCover(func(n *node) bool { return n.id != 0 })
-	return violationUnless(reported && (missesMembers || s.scope == scopeBootstrap || d.Outcome == plan.OutcomeBlocked),
+	return violationUnless(reported && (missesMembers || s.scope == scopeBootstrap || d.Outcome == decision.OutcomeBlocked),
 		"quorum is lost for good and it does not say so")
 }
 
@@ -193,13 +193,13 @@ func violationUnless(ok bool, violation string) string {
 }
 
 // checkMatchesSpec returns how the cluster differs from the spec, or "" if it matches.
-func (s *State) checkMatchesSpec(d plan.Decision) string {
+func (s *State) checkMatchesSpec(d decision.Decision) string {
 	needsExpansion := s.anyNode(func(n *node) bool { return n.pvc == pvcBound && n.size < s.spec.size })
 	rejected := s.options.APIRejections && (needsExpansion || s.sts.config != s.spec.config)
 	switch {
 	case rejected && d.Reason != reason.QuotaExceeded:
 		return "a refused action keeps the rest from being done, or is not told"
-	case !rejected && d.Outcome != plan.OutcomeSteady:
+	case !rejected && d.Outcome != decision.OutcomeSteady:
 		return "it must not end like this"
 	case s.alarm.id != 0:
 		return "an alarm is left"
@@ -266,7 +266,7 @@ func (s *State) checkMemberMatchesSpec(i int) string {
 	}
 }
 
-func formatDecision(d plan.Decision) string {
+func formatDecision(d decision.Decision) string {
 	head := fmt.Sprintf("%s %s/%s", d.Outcome, d.Rule, d.Reason)
 	if d.Action != nil {
 		head += ": " + action.Describe(d.Action).String()

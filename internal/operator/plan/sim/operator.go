@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 )
 
 // addOperatorStep adds the operator's next fault-free transition: a decision, or an effect of the pending operation.
@@ -80,6 +81,6 @@ func (s *State) isOutOfScope(a action.Action) bool {
 
 // Decide runs the planner on the operator's observation. If live is false, the observation comes from the cache and
 // may be stale.
-func (s *State) Decide(live bool) plan.Decision {
+func (s *State) Decide(live bool) decision.Decision {
 	return plan.Next(s.desired(), s.observe(live))
 }

@@ -2,7 +2,7 @@ package sim
 
 import (
 	"github.com/quorate/quorate/api/reason"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -39,11 +39,11 @@ func (s *State) checkBudgetInPlace(o operation) Violation {
 }
 
 // checkOverrideOutcome is checkQuiescent for Options.IneffectiveApply: all repairs are done, and the override is reported.
-func (s *State) checkOverrideOutcome(d plan.Decision) string {
+func (s *State) checkOverrideOutcome(d decision.Decision) string {
 	for i := range min(s.options.Members, int(s.spec.replicas)) {
 		if !s.isHealthy(i) {
 			return "an apply without effect keeps a member from being repaired"
 		}
 	}
-	return violationUnless(d.Outcome == plan.OutcomeBlocked && d.Reason == reason.Overridden, "an apply has no effect, and it does not say so")
+	return violationUnless(d.Outcome == decision.OutcomeBlocked && d.Reason == reason.Overridden, "an apply has no effect, and it does not say so")
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/status"
 	"github.com/quorate/quorate/internal/operator/status/invariant"
@@ -15,7 +16,7 @@ import (
 
 // CheckStatus builds the statuses that the controllers write after a decision, and returns their conditions and the
 // first contradiction in them.
-func CheckStatus(desired state.Desired, o state.Observation, d plan.Decision) ([]metav1.Condition, error) {
+func CheckStatus(desired state.Desired, o state.Observation, d decision.Decision) ([]metav1.Condition, error) {
 	view, now := status.View{Desired: desired, Observation: o, Decision: d}, metav1.Unix(1, 0)
 	if formed, ok := d.Action.(action.RecordFormed); ok { // The status is written after the action, with its cluster ID.
 		view.Observation.Record.ClusterID = formed.ClusterID
@@ -34,7 +35,7 @@ func CheckStatus(desired state.Desired, o state.Observation, d plan.Decision) ([
 
 // checkStatusOnce is CheckStatus for the operator's decision in this state. Building a status takes as long as
 // deciding, so it skips a state whose status has the same inputs as an earlier one.
-func (s *State) checkStatusOnce(o *state.Observation, d *plan.Decision) Violation {
+func (s *State) checkStatusOnce(o *state.Observation, d *decision.Decision) Violation {
 	checked := s.options.checkedStatuses
 	if checked.hashes == nil {
 		return ""
@@ -55,7 +56,7 @@ func (s *State) checkStatusOnce(o *state.Observation, d *plan.Decision) Violatio
 
 // hashStatusInputs hashes the facts on which the checked parts of a status depend. A pause and a pending restore from a
 // backup depend on more, so their hash covers the whole state.
-func (s *State) hashStatusInputs(o *state.Observation, d *plan.Decision) uint64 {
+func (s *State) hashStatusInputs(o *state.Observation, d *decision.Decision) uint64 {
 	checked, view := s.options.checkedStatuses, status.View{Desired: s.desired(), Observation: *o, Decision: *d}
 	if request := o.RestoreRequest; s.spec.paused || request != nil && !request.FromSurvivor && !o.Record.Restore.InProgress() {
 		observable := *s

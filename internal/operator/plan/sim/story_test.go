@@ -7,8 +7,8 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -104,7 +104,7 @@ func summarizeDecision(tr Transition, s State) string {
 		return ""
 	}
 	d := s.Decide(false)
-	if d.Outcome != plan.OutcomeAct {
+	if d.Outcome != decision.OutcomeAct {
 		return fmt.Sprintf("%s %s/%s\n", d.Outcome, d.Rule, d.Reason)
 	}
 	return fmt.Sprintf("%s/%s: %s\n", d.Rule, d.Reason, action.Describe(d.Action))

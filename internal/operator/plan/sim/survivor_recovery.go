@@ -4,8 +4,8 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -247,10 +247,10 @@ func (s *State) reportRecovery(n *node, r *memberapi.Report) {
 }
 
 // checkRecoveryOutcome is checkQuiescent for a restore from a survivor.
-func (s *State) checkRecoveryOutcome(d plan.Decision) string {
+func (s *State) checkRecoveryOutcome(d decision.Decision) string {
 	halted := s.anyNode(func(n *node) bool { return n.halted && n.isAgentReachable() && n.token == s.bootstrap.recordedCluster })
 	switch {
-	case !s.hasQuorum() && d.Outcome == plan.OutcomeSteady:
+	case !s.hasQuorum() && d.Outcome == decision.OutcomeSteady:
 		return "there is no quorum, and it says that all is well"
 	case s.hasLeader() && s.history.recorded != s.bootstrap.activeToken:
 		return "the status does not have the timeline that serves"

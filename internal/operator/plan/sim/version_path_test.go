@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	_ "github.com/quorate/quorate/test/fixedreleases"
 	"github.com/quorate/quorate/test/promise"
@@ -68,7 +69,7 @@ func (r *versionRun) run(line string, limit int) bool {
 		o := r.Observe()
 		d := plan.Next(r.Desired(), o)
 		r.trace = append(r.trace, d.Message)
-		if d.Outcome != plan.OutcomeAct {
+		if d.Outcome != decision.OutcomeAct {
 			return true
 		}
 		if _, ok := d.Action.(action.UpdateTemplate); ok {
@@ -100,7 +101,7 @@ func (r *versionRun) checkNextTemplate(o state.Observation) {
 
 func (r *versionRun) checkComplete() {
 	o := r.Observe()
-	if d := plan.Next(r.Desired(), o); d.Outcome != plan.OutcomeSteady || len(o.VersionPath) > 0 || r.versions.downgrade != "" {
+	if d := plan.Next(r.Desired(), o); d.Outcome != decision.OutcomeSteady || len(o.VersionPath) > 0 || r.versions.downgrade != "" {
 		r.fail("the change is incomplete, with the path %v", o.VersionPath)
 	}
 	for _, m := range o.Members {

@@ -5,3 +5,11 @@ type Cluster struct {
 	Desired
 	Observation
 }
+
+// NewCluster returns the input of the rules. It turns AutoRecover off for a cluster that a move has fenced, because a
+// survivor that has missed the fence would accept writes beside the other side of the move.
+func NewCluster(desired Desired, observation Observation) *Cluster {
+	c := &Cluster{Desired: desired, Observation: observation}
+	c.AutoRecover = c.AutoRecover && c.RequiredFence() == 0
+	return c
+}

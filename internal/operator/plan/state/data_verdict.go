@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -81,4 +82,25 @@ func (m Member) VolumeLossMessage() string {
 		return "its PVC is gone"
 	}
 	return m.VolumeLossEvidence
+}
+
+// VanishedMembers returns the members that their peers still list, but that have neither a pod nor a PVC. Their PVCs
+// were deleted during hibernation, so waking starts no pod for them.
+func (c *Cluster) VanishedMembers() []Member {
+	var vanished []Member
+	for i, m := range c.Members {
+		if i >= c.StatefulSetReplicas && m.Pod == PodAbsent && m.PVC == nil && len(c.KnownIDs(m)) > 0 {
+			m.Problem = &Problem{Reason: reason.MemberLost, Message: m.VolumeLossMessage()}
+			vanished = append(vanished, m)
+		}
+	}
+	return vanished
+}
+
+// HasNoUsableData reports whether a member is known to have no data with which it could ever vote again. For an
+// unreachable member, that requires evidence from Kubernetes that its volume is lost. Otherwise, its next pod may
+// still find data.
+func (c *Cluster) HasNoUsableData(m Member) bool {
+	verdict, _ := c.DataVerdict(m)
+	return (verdict == VerdictLost || verdict == VerdictEmpty) && (m.Agent != nil || m.VolumeLossEvidence != "")
 }

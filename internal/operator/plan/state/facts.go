@@ -256,3 +256,15 @@ func (c *Cluster) HasClusterData(m Member) bool {
 	}
 	return m.Agent.Volume.Authorization.ClusterID == c.Record.ClusterID && m.Agent.Volume.Contents == memberapi.ContentsData
 }
+
+// IsHibernationDelayed reports whether members must move to new volumes before the cluster hibernates, because a PVC
+// was deleted and only its pod keeps the data.
+func (c *Cluster) IsHibernationDelayed() bool {
+	return c.Hibernated && c.StatefulSetReplicas > 0 && c.HasDataOnDeletedPVCs()
+}
+
+// AreAllMembersServing reports whether there are at least spec.replicas members, and all of them are healthy voters.
+func (c *Cluster) AreAllMembersServing() bool {
+	unhealthy := slices.ContainsFunc(c.Voters(), func(l ListedMember) bool { return l.Replica == nil || !l.Replica.IsHealthy() })
+	return !unhealthy && len(c.Learners()) == 0 && len(c.Voters()) >= c.Replicas
+}

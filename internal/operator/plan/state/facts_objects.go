@@ -3,6 +3,8 @@ package state
 import (
 	"fmt"
 	"slices"
+
+	"github.com/quorate/quorate/internal/operator/plan/list"
 )
 
 // Kinds of objects that the rules treat specially.
@@ -60,4 +62,45 @@ func (o *Observation) LacksClientService() bool {
 // HasOverriddenVersion reports whether admission gave an up-to-date pod the image of another etcd version.
 func (m Member) HasOverriddenVersion(desired string) bool {
 	return m.RewrittenImage != "" && m.RestartChanges == "" && m.Agent != nil && m.Agent.Binary != desired
+}
+
+// ObjectNames returns "Kind/name" for each object.
+func ObjectNames(objects []Object) []string {
+	return list.Map(objects, func(o Object) string { return o.Kind + "/" + o.Name })
+}
+
+// ObjectsToApply returns the objects that are missing, drifted or outdated, unless an apply would have no effect.
+func (c *Cluster) ObjectsToApply() []Object {
+	return list.Filter(c.Objects, func(o Object) bool {
+		return (o.State == ObjectMissing || o.State.Differs()) && !c.Override(o).Failed()
+	})
+}
+
+// HoldsPlannedChanges reports whether an object is overridden that makes restarts and scaling safe.
+func (c *Cluster) HoldsPlannedChanges() bool {
+	return c.IsOverridden(KindStatefulSet, KindBudget, KindService)
+}
+
+// AttainableSize returns spec.replicas, or the current size while a scale-out is on hold. An even number of voters is
+// rounded up, because a member is then missing.
+func (c *Cluster) AttainableSize() int {
+	if !c.HoldsPlannedChanges() {
+		return c.Replicas
+	}
+	return min(c.Replicas, max(c.StatefulSetReplicas, len(c.Voters())|1))
+}
+
+// HasWrongStorageClass reports whether a PVC's StorageClass differs from the spec, and a new PVC would get the right one.
+func (c *Cluster) HasWrongStorageClass(m Member) bool {
+	return c.ClaimTemplateDiff == "" && m.PVC != nil && !m.PVC.Deleting && !c.AcceptsStorageClass(m.PVC.StorageClass)
+}
+
+// SmallestPVCSize returns the smallest storage request of a member's PVC in bytes, or zero if there is no PVC.
+func (c *Cluster) SmallestPVCSize() (size int64) {
+	for _, m := range c.Members {
+		if m.PVC != nil && !m.PVC.Deleting && (size == 0 || m.PVC.SizeBytes < size) {
+			size = m.PVC.SizeBytes
+		}
+	}
+	return size
 }

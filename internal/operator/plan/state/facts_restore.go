@@ -53,3 +53,14 @@ func (o *Observation) StoppedByRestore() string {
 	}
 	return ""
 }
+
+// IsRestoreCompleted reports whether this EtcdRestore has already completed. Each one runs only once.
+func (c *Cluster) IsRestoreCompleted(request *RestoreRequest) bool {
+	record := c.Record.Restore
+	return record != nil && record.UID == request.UID && record.Completed
+}
+
+// IsRestoreDeleted reports whether the recorded EtcdRestore no longer exists.
+func (c *Cluster) IsRestoreDeleted(record *RestoreRecord) bool {
+	return c.RestoreRequest == nil || c.RestoreRequest.UID != record.UID
+}

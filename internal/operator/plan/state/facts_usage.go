@@ -1,6 +1,8 @@
 package state
 
-import "github.com/quorate/quorate/internal/member/memberapi"
+import (
+	"github.com/quorate/quorate/internal/member/memberapi"
+)
 
 // DatabaseUsage is the content of the cluster's database, and the quota that it must fit.
 type DatabaseUsage struct {
@@ -65,3 +67,7 @@ func (o *Observation) ArchivedRevision(compacted int64) (int64, bool) {
 		return latest.Revision, latest.Revision >= compacted
 	}
 }
+
+// IsNearQuota reports whether a size is too close to the quota to disarm the alarm, because the next writes would
+// raise it again. Both are in bytes.
+func IsNearQuota(size, quota int64) bool { return quota > 0 && size > quota/10*9 }

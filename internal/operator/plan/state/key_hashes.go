@@ -11,7 +11,7 @@ import (
 
 // etcd does not detect a flipped byte in a value: it serves the value, and every backup contains it. However, each
 // compaction hashes all keys at the same revision on every member. Without compactions, the agents do so once a day
-// (see rule_key_hashes_comparison.go in package plan). A member whose hash differs from that of a majority is "outvoted".
+// (see key_hashes_comparison.go in package membership). A member whose hash differs from that of a majority is "outvoted".
 
 // HashComparison groups the voters by their key hash at one revision.
 type HashComparison struct {

@@ -128,3 +128,11 @@ func (c *Cluster) KnownIDs(m Member) []etcd.MemberID {
 	slices.Sort(ids)
 	return slices.DeleteFunc(slices.Compact(ids), func(id etcd.MemberID) bool { return id == 0 })
 }
+
+func (c *Cluster) FindVoter(name etcd.MemberName) (ListedMember, bool) {
+	return list.First(c.Voters(), HasName(name))
+}
+
+func HasName(name etcd.MemberName) func(ListedMember) bool {
+	return func(l ListedMember) bool { return l.Replica != nil && l.Replica.Name == name }
+}

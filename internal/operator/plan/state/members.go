@@ -52,3 +52,6 @@ func MemberNames(members []Member) []etcd.MemberName {
 func PVCNames(members []Member) []string {
 	return list.Map(members, func(m Member) string { return m.PVC.Name })
 }
+
+// InitialMembers returns the members that take part in the bootstrap, which have the lowest ordinals.
+func (c *Cluster) InitialMembers() []Member { return c.FirstMembers(c.TargetSize()) }

@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/sim"
 	"github.com/quorate/quorate/internal/operator/status"
 	"github.com/quorate/quorate/internal/operator/status/invariant"
@@ -77,7 +78,7 @@ func testRestore(t *testing.T, steady, lost *v1alpha1.EtcdClusterStatus) {
 		{"not Ready while its data is replaced", steady, nil},
 		{"claims a quorum", lost, []string{"Complete False Restoring The cluster has a quorum."}},
 	} {
-		running := plan.RestoreStatus{Reason: reason.Restoring, Progress: &plan.RestoreProgress{Step: "Restoring"}}
+		running := decision.RestoreStatus{Reason: reason.Restoring, Progress: &decision.RestoreProgress{Step: "Restoring"}}
 		s := status.ForRestore(&v1alpha1.EtcdRestore{}, nil, running, metav1.Now())
 		plant(&s.Conditions, c.lines...)
 		requireError(t, invariant.CheckRestore(&s, c.cluster), c.want)
