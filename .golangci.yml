@@ -133,18 +133,18 @@ linters:
             - github.com/quorate/quorate/internal/member/memberapi
             - github.com/quorate/quorate/internal/operator/plan/state
           deny: *pure
-        series:
+        scheduleplan:
           list-mode: strict
-          files: ["**/internal/operator/backups/series/*.go", "!$test"]
+          files: ["**/internal/operator/backups/scheduleplan/*.go", "!$test"]
           allow:
             - $gostd
             - github.com/quorate/quorate/api/reason
             - github.com/quorate/quorate/internal/backup/retention
-            - github.com/quorate/quorate/internal/operator/backups/schedule
+            - github.com/quorate/quorate/internal/operator/backups/timetable
           deny: *pure
-        archiving:
+        archiveplan:
           list-mode: strict
-          files: ["**/internal/operator/backups/archiving/*.go", "!$test"]
+          files: ["**/internal/operator/backups/archiveplan/*.go", "!$test"]
           allow:
             - $gostd
             - github.com/quorate/quorate/internal/member/memberapi
@@ -152,19 +152,19 @@ linters:
             - k8s.io/apimachinery/pkg/apis/meta/v1
             - github.com/quorate/quorate/api/v1alpha1
             - github.com/quorate/quorate/internal/backup/backupformat
-            - github.com/quorate/quorate/internal/operator/backups/series
+            - github.com/quorate/quorate/internal/operator/backups/scheduleplan
           deny: *pure
-        drill:
+        drillplan:
           list-mode: strict
-          files: ["**/internal/operator/backups/drill/*.go", "!$test"]
+          files: ["**/internal/operator/backups/drillplan/*.go", "!$test"]
           allow:
             - $gostd
             - github.com/quorate/quorate/api/reason
-            - github.com/quorate/quorate/internal/operator/backups/schedule
+            - github.com/quorate/quorate/internal/operator/backups/timetable
           deny: *pure
-        schedule:
+        timetable:
           list-mode: strict
-          files: ["**/internal/operator/backups/schedule/*.go", "!$test"]
+          files: ["**/internal/operator/backups/timetable/*.go", "!$test"]
           allow: [$gostd, github.com/robfig/cron/v3, github.com/quorate/quorate/api/reason, github.com/quorate/quorate/internal/backup/schedulename]
           deny: *pure
         snapshot:
@@ -294,9 +294,9 @@ linters:
           deny:
             - {pkg: go.etcd.io/etcd/server/v3/embed, desc: "only the member embeds etcd"}
         cron:
-          files: ["**/*.go", "!**/internal/operator/backups/schedule/*.go"]
+          files: ["**/*.go", "!**/internal/operator/backups/timetable/*.go"]
           deny:
-            - {pkg: github.com/robfig/cron, desc: "only schedule reads cron expressions: the library is wrong where clocks are put forward and back"}
+            - {pkg: github.com/robfig/cron, desc: "only timetable reads cron expressions: the library is wrong where clocks are put forward and back"}
         clientv3:
           files: ["**/*.go", "!**/internal/lib/etcdclient/*.go", "!**/internal/lib/etcdclient/**/*.go", "!**/internal/explorer/keyspace/*.go", "!**/internal/member/filter/locks.go", "!**/hack/**/*.go", "!**/test/**/*.go", "!$test"]
           deny:

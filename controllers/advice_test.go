@@ -12,7 +12,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/test/advice"
 )
@@ -197,7 +197,7 @@ func TestDrillAdvice(t *testing.T) {
 	health := advice.Follow(t, "cluster/DrillFailed", "Fix that")
 	for _, step := range []adviceStep{
 		{advice.Follow(t, "schedule/DrillNameTaken", "Delete it"), func() {
-			name := schedule.DrillName(s.schedule.Name, s.getSchedule().CreationTimestamp.Time)
+			name := timetable.DrillName(s.schedule.Name, s.getSchedule().CreationTimestamp.Time)
 			create(t, &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: name}, Spec: s.cluster.Spec})
 		}, func() { remove(t, &s.listDrillClusters()[0]) }},
 		{advice.Follow(t, "schedule/DrillFailed", "Fix that"), func() {

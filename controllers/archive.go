@@ -12,19 +12,19 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backups"
-	"github.com/quorate/quorate/internal/operator/backups/archiving"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/archiveplan"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 )
 
 // performArchiverAction starts or stops the archiver, if that is planned. It returns no error, because backups must
 // continue without an archiver.
 func (r *EtcdBackupScheduleReconciler) performArchiverAction(ctx context.Context, planned *schedulePlan) {
 	action, observed := planned.archiveDecision.Action, planned.observedArchive
-	if action == archiving.None {
+	if action == archiveplan.None {
 		return
 	}
 	err := r.backupActor().DoArchiverAction(ctx, action, observed.Job, observed.DesiredJob)
-	if rejection := rejectionMessage(err); rejection != "" && action == archiving.Start {
+	if rejection := rejectionMessage(err); rejection != "" && action == archiveplan.Start {
 		observed.Observation.Job.CreateError = rejection
 		planned.decideBackups(r.Observer.Now())
 		return
@@ -34,7 +34,7 @@ func (r *EtcdBackupScheduleReconciler) performArchiverAction(ctx context.Context
 		return
 	}
 	message := fmt.Sprintf("Starting the archiver, Job %q.", observed.Observation.Job.Name)
-	if action == archiving.Stop {
+	if action == archiveplan.Stop {
 		message = fmt.Sprintf("Deleting Job %q: the archiver has ended, is outdated or is not needed.", observed.Job.Name)
 	}
 	log.FromContext(ctx).Info(message, "action", action)
@@ -43,9 +43,9 @@ func (r *EtcdBackupScheduleReconciler) performArchiverAction(ctx context.Context
 
 // decideBackups decides about the archive first, because it may delay a backup or ask for one.
 func (p *schedulePlan) decideBackups(now time.Time) {
-	p.archiveDecision = archiving.Next(p.observedArchive.Observation, now)
+	p.archiveDecision = archiveplan.Next(p.observedArchive.Observation, now)
 	p.observed.Observation.Archive = p.archiveDecision.Backups
-	p.decision = series.Next(p.observed.Observation, now)
+	p.decision = scheduleplan.Next(p.observed.Observation, now)
 }
 
 // archiveInputsChanged accepts the updates of an EtcdCluster's status that stop the archiver, or need a new base.

@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -21,7 +21,7 @@ func TestScheduleIgnoresForgedBackups(t *testing.T) {
 	names := []string{s.runBackup(true)}
 	for i, store := range []*v1alpha1.EtcdBackupStore{s.getStore(), s.createStore("other", "s3://other")} {
 		s.now = s.now.Add(time.Second)
-		b := resource.ScheduledBackup(s.schedule, store, schedule.Name("often", s.now.Add(time.Duration(i+1)*time.Hour)))
+		b := resource.ScheduledBackup(s.schedule, store, timetable.Name("often", s.now.Add(time.Duration(i+1)*time.Hour)))
 		b.Status.ScheduleName = "often"
 		create(t, b)
 		s.finishBackup(b.Name, true)
@@ -29,7 +29,7 @@ func TestScheduleIgnoresForgedBackups(t *testing.T) {
 	}
 	s.settleSchedule()
 	s.wantBackups(names...)
-	next := schedule.Name("often", s.advanceToNextRun().Add(time.Minute))
+	next := timetable.Name("often", s.advanceToNextRun().Add(time.Minute))
 	s.settleSchedule()
 	s.wantBackups(names[0], names[1], next, names[2])
 }

@@ -14,8 +14,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/test/advice"
 )
@@ -142,7 +142,7 @@ func TestScheduleBacksUpAtOnce(t *testing.T) {
 	for _, change := range []func(){s.rotateRecipient, s.rotateRecipient, moveStore, fork} {
 		s.now = s.now.Add(time.Minute)
 		change()
-		names = append(names, schedule.Name("often", s.now))
+		names = append(names, timetable.Name("often", s.now))
 		s.finishBackup(s.settleSchedule().Status.LastBackup, true)
 		s.settleSchedule()
 		s.wantBackups(names...)
@@ -177,7 +177,7 @@ func TestRecoveryOfHibernatedCluster(t *testing.T) {
 	s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Hibernated = true })
 	s.rotateRecipient()
 	s.runRecoveryCheck("no identity fits")
-	wantHealth := func(want series.HealthState) { // A reconcile of the cluster would also stop its members.
+	wantHealth := func(want scheduleplan.HealthState) { // A reconcile of the cluster would also stop its members.
 		health, err := s.backupObserver().ObserveHealth(t.Context(), getCluster(t, s.cluster))
 		if err != nil {
 			t.Fatal(err)
@@ -186,10 +186,10 @@ func TestRecoveryOfHibernatedCluster(t *testing.T) {
 			t.Errorf("the health is %+v, want %s", health, want)
 		}
 	}
-	wantHealth(series.HealthRecoveryBroken)
+	wantHealth(scheduleplan.HealthRecoveryBroken)
 	s.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.Encryption.SecretName = "lost" })
 	s.settleSchedule()
-	wantHealth(series.HealthBlocked)
+	wantHealth(scheduleplan.HealthBlocked)
 }
 
 // TestDrillUsesTheBootstrap verifies that a drill selects its backup as the real recovery would, but never starts empty.
@@ -219,7 +219,7 @@ func TestCorrectedCredentialsRepeatFailedBackup(t *testing.T) {
 		s.settleSchedule()
 		s.wantBackups(names...)
 		s.setSecretKey("s3", "secret-access-key", fmt.Sprint(isCorrect))
-		names = append(names, schedule.Name("often", s.now))
+		names = append(names, timetable.Name("often", s.now))
 		s.finishBackup(s.settleSchedule().Status.LastBackup, isCorrect)
 	}
 	s.settleSchedule()

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -168,12 +168,12 @@ func clientGauges(o *state.Observation) (g gaugeValues) {
 	return g
 }
 
-func backupGauges(h series.Health) (g gaugeValues) {
+func backupGauges(h scheduleplan.Health) (g gaugeValues) {
 	if !h.LastVerifiedTime.IsZero() {
 		g.add(metricLastVerifiedBackup, float64(h.LastVerifiedTime.Unix()))
 	}
-	if h.State != series.HealthUnknown {
-		g.add(metricBackupHealthy, oneIf(h.State == series.HealthRecent))
+	if h.State != scheduleplan.HealthUnknown {
+		g.add(metricBackupHealthy, oneIf(h.State == scheduleplan.HealthRecent))
 	}
 	return g
 }

@@ -12,26 +12,26 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backups"
-	"github.com/quorate/quorate/internal/operator/backups/drill"
+	"github.com/quorate/quorate/internal/operator/backups/drillplan"
 )
 
 // isSameDrillStep reports whether two decisions describe the same step.
-func isSameDrillStep(a, b drill.Decision) bool {
+func isSameDrillStep(a, b drillplan.Decision) bool {
 	return a.Action == b.Action && a.Name == b.Name && a.Backup == b.Backup && a.Outcome.Result == b.Outcome.Result
 }
 
 // performDrillAction performs the planned drill action, if any, and reports it in the log and as an Event.
 func (r *EtcdBackupScheduleReconciler) performDrillAction(ctx context.Context, planned *schedulePlan) error {
 	d := planned.drillDecision
-	if d.Action == drill.None {
+	if d.Action == drillplan.None {
 		return r.backupActor().EnsureDrillPVCOwners(ctx, planned.schedule, planned.observedDrill.Cluster)
 	}
 	scope := &backups.DrillScope{
 		Schedule: planned.schedule, Store: planned.observed.Store, SourceCluster: planned.observed.Cluster, DrillCluster: planned.observedDrill.Cluster,
 	}
 	err := r.backupActor().DoDrillAction(ctx, scope, d)
-	if rejection := rejectionMessage(err); rejection != "" && d.Action == drill.Begin {
-		planned.observedDrill.Observation.CreateError, planned.drillDecision = rejection, drill.Decision{}
+	if rejection := rejectionMessage(err); rejection != "" && d.Action == drillplan.Begin {
+		planned.observedDrill.Observation.CreateError, planned.drillDecision = rejection, drillplan.Decision{}
 		return nil
 	}
 	if err != nil {
@@ -39,7 +39,7 @@ func (r *EtcdBackupScheduleReconciler) performDrillAction(ctx context.Context, p
 	}
 	planned.observedDrill.Cluster = scope.DrillCluster
 	log.FromContext(ctx).Info(d.ActionMessage, "action", d.Action, "cluster", d.Name, "backup", d.Backup, "reason", d.Reason)
-	if d.Action == drill.Record {
+	if d.Action == drillplan.Record {
 		return nil // The change of the DrillSucceeded condition emits the Event.
 	}
 	related := &v1alpha1.EtcdCluster{}
@@ -49,21 +49,21 @@ func (r *EtcdBackupScheduleReconciler) performDrillAction(ctx context.Context, p
 }
 
 // buildDrillView returns the input for the drill status, including the effect of the step that was just performed.
-func (r *EtcdBackupScheduleReconciler) buildDrillView(planned *schedulePlan, performed drill.Decision, now time.Time) backups.DrillView {
+func (r *EtcdBackupScheduleReconciler) buildDrillView(planned *schedulePlan, performed drillplan.Decision, now time.Time) backups.DrillView {
 	startTime := now
-	if c := planned.observedDrill.Cluster; performed.Action == drill.Begin && c != nil {
+	if c := planned.observedDrill.Cluster; performed.Action == drillplan.Begin && c != nil {
 		startTime = c.CreationTimestamp.Time
 	}
 	planned.observedDrill.Observation = planned.observedDrill.Observation.AfterAction(performed, startTime)
 	return backups.DrillView{
 		Observation: planned.observedDrill.Observation, ObservedSpec: planned.observedDrill.ObservedSpec,
-		Decision: drill.Next(planned.observedDrill.Observation, now), Performed: performed,
+		Decision: drillplan.Next(planned.observedDrill.Observation, now), Performed: performed,
 	}
 }
 
 // drillRequeueAfter returns the delay until the drill needs another reconcile. The delay is short if a step is pending.
 func drillRequeueAfter(v backups.DrillView) time.Duration {
-	if v.Decision.Action != drill.None {
+	if v.Decision.Action != drillplan.None {
 		return transientRetryDelay
 	}
 	return min(v.Decision.RequeueAfter, time.Hour)

@@ -22,7 +22,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/backups"
-	"github.com/quorate/quorate/internal/operator/backups/drill"
+	"github.com/quorate/quorate/internal/operator/backups/drillplan"
 	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -251,7 +251,7 @@ func TestDrillKeepsUnownedClusters(t *testing.T) {
 	create(t, other)
 	for _, o := range []*v1alpha1.EtcdCluster{c, other, getCluster(t, s.cluster)} {
 		scope := &backups.DrillScope{Schedule: s.getSchedule(), DrillCluster: o}
-		if err := s.backupActor().DoDrillAction(t.Context(), scope, drill.Decision{Action: drill.Remove, Name: o.Name}); err == nil {
+		if err := s.backupActor().DoDrillAction(t.Context(), scope, drillplan.Decision{Action: drillplan.Remove, Name: o.Name}); err == nil {
 			t.Fatalf("EtcdCluster %s was deleted", o.Name)
 		}
 	}
@@ -284,11 +284,11 @@ func TestDrillActionPreconditions(t *testing.T) {
 	s := newDrillFixture(t)
 	c := s.wantDrillStarted()
 	scope := &backups.DrillScope{Schedule: s.getSchedule(), SourceCluster: s.cluster, DrillCluster: c.DeepCopy()}
-	startDecision := drill.Decision{Action: drill.Begin, Name: c.Name, Backup: s.backupName}
+	startDecision := drillplan.Decision{Action: drillplan.Begin, Name: c.Name, Backup: s.backupName}
 	if err := s.backupActor().DoDrillAction(t.Context(), scope, startDecision); !errors.Is(err, act.ErrNotYet) {
 		t.Errorf("creating an existing cluster: %v", err)
 	}
-	removeDecision := drill.Decision{Action: drill.Remove, Name: c.Name}
+	removeDecision := drillplan.Decision{Action: drillplan.Remove, Name: c.Name}
 	s.setClusterCondition(c, v1alpha1.ConditionStalled, "Any", "It changes.", nil)
 	if err := s.backupActor().DoDrillAction(t.Context(), scope, removeDecision); !apierrors.IsConflict(err) {
 		t.Errorf("deleting a modified cluster: %v", err)

@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/timeline"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -112,7 +112,7 @@ func TestScheduleRenamesLateBackup(t *testing.T) {
 	s.createStoreSecret()
 	b.wantBackupCondition(v1alpha1.ConditionFailed, metav1.ConditionTrue, "TooLate", "")
 	s.settleSchedule()
-	name := schedule.Name("often", s.now)
+	name := timetable.Name("often", s.now)
 	s.wantBackups(name)
 	s.backupFixtureFor(name).wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
 }

@@ -25,9 +25,9 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/backups"
-	"github.com/quorate/quorate/internal/operator/backups/archiving"
-	"github.com/quorate/quorate/internal/operator/backups/drill"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/archiveplan"
+	"github.com/quorate/quorate/internal/operator/backups/drillplan"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -39,16 +39,16 @@ type EtcdBackupScheduleReconciler struct{ Operator }
 type schedulePlan struct {
 	schedule        *v1alpha1.EtcdBackupSchedule
 	observed        *backups.ScheduleResult
-	decision        series.Decision
+	decision        scheduleplan.Decision
 	observedDrill   *backups.DrillResult
-	drillDecision   drill.Decision
+	drillDecision   drillplan.Decision
 	observedArchive *backups.ArchiveResult
-	archiveDecision archiving.Decision
+	archiveDecision archiveplan.Decision
 }
 
 // hasAction reports whether any decision has an action.
 func (p *schedulePlan) hasAction() bool {
-	return p.decision.Action != series.None || p.drillDecision.Action != drill.None || p.archiveDecision.Action != archiving.None
+	return p.decision.Action != scheduleplan.None || p.drillDecision.Action != drillplan.None || p.archiveDecision.Action != archiveplan.None
 }
 
 // Reconcile observes one EtcdBackupSchedule, starts or stops its archiver, performs at most one other action, and updates the status.
@@ -79,8 +79,8 @@ func (r *EtcdBackupScheduleReconciler) Reconcile(ctx context.Context, req ctrl.R
 	r.performArchiverAction(ctx, planned)
 	actionErr := r.performOrReplan(ctx, planned)
 	performed, performedDrill := planned.decision, planned.drillDecision
-	if performed.Action != series.None {
-		performedDrill = drill.Decision{} // A reconcile performs at most one action.
+	if performed.Action != scheduleplan.None {
+		performedDrill = drillplan.Decision{} // A reconcile performs at most one action.
 	} else if actionErr == nil {
 		actionErr = r.performDrillAction(ctx, planned)
 		performedDrill = planned.drillDecision
@@ -99,14 +99,14 @@ func (r *EtcdBackupScheduleReconciler) Reconcile(ctx context.Context, req ctrl.R
 // publish updates the status and returns the delay until the next reconcile. It first adds the effect of the action to the
 // observation, so that a scheduled run needs only one status write.
 func (r *EtcdBackupScheduleReconciler) publish(
-	ctx context.Context, planned *schedulePlan, performed series.Decision, performedDrill drill.Decision,
+	ctx context.Context, planned *schedulePlan, performed scheduleplan.Decision, performedDrill drillplan.Decision,
 ) (ctrl.Result, error) {
 	now := r.Observer.Now()
 	planned.observed.ApplyDecision(performed, now)
-	if performed.Action == series.Make {
+	if performed.Action == scheduleplan.Make {
 		planned.archiveDecision.RecordBackup(now)
 	}
-	next := series.Next(planned.observed.Observation, now)
+	next := scheduleplan.Next(planned.observed.Observation, now)
 	health := planned.observed.Health(next, now)
 	drillView := r.buildDrillView(planned, performedDrill, now)
 	if err := r.updateStatus(ctx, planned, performed, next, health, drillView); apierrors.IsConflict(err) {
@@ -114,11 +114,11 @@ func (r *EtcdBackupScheduleReconciler) publish(
 	} else if err != nil {
 		return ctrl.Result{}, err
 	}
-	if performed.Action == series.Record && planned.observed.Checked.Record.LastStoreCheckScope != planned.observed.CheckScope {
+	if performed.Action == scheduleplan.Record && planned.observed.Checked.Record.LastStoreCheckScope != planned.observed.CheckScope {
 		return ctrl.Result{RequeueAfter: transientRetryDelay}, nil // The inputs have changed during the check.
 	}
 	delay := minNonZero(scheduleRequeueAfter(planned.observed.Observation, next), drillRequeueAfter(drillView))
-	if performed.Action == series.Record && planned.observedArchive.Observation.StartedEmpty {
+	if performed.Action == scheduleplan.Record && planned.observedArchive.Observation.StartedEmpty {
 		delay = conflictRetryDelay // The archiver has waited for this check.
 	}
 	return ctrl.Result{RequeueAfter: minNonZero(delay, planned.archiveDecision.RequeueAfter)}, nil
@@ -145,7 +145,7 @@ func (r *EtcdBackupScheduleReconciler) observeAndPlan(
 	}
 	now := observer.Now()
 	planned := &schedulePlan{schedule: s, observed: observed, observedDrill: observedDrill, observedArchive: observedArchive}
-	planned.drillDecision = drill.Next(observedDrill.Observation, now)
+	planned.drillDecision = drillplan.Next(observedDrill.Observation, now)
 	planned.decideBackups(now)
 	return planned, nil
 }
@@ -175,14 +175,14 @@ func (r *EtcdBackupScheduleReconciler) confirmPlan(ctx context.Context, cached *
 func (r *EtcdBackupScheduleReconciler) performOrReplan(ctx context.Context, planned *schedulePlan) error {
 	err := r.performAction(ctx, planned)
 	switch o, rejection := &planned.observed.Observation, rejectionMessage(err); {
-	case rejection != "" && planned.decision.Action == series.Make:
+	case rejection != "" && planned.decision.Action == scheduleplan.Make:
 		o.CreateError = rejection
-	case rejection != "" && planned.decision.Action == series.CheckStore:
+	case rejection != "" && planned.decision.Action == scheduleplan.CheckStore:
 		o.StoreCheck.CreateError = rejection
 	default:
 		return err
 	}
-	planned.decision = series.Next(planned.observed.Observation, r.Observer.Now())
+	planned.decision = scheduleplan.Next(planned.observed.Observation, r.Observer.Now())
 	return r.performOrReplan(ctx, planned) // The recursion ends because a rejected action is not planned again.
 }
 
@@ -199,7 +199,7 @@ func rejectionMessage(err error) string {
 // performAction performs the planned action, if any, and reports it in the log and as an Event.
 func (r *EtcdBackupScheduleReconciler) performAction(ctx context.Context, planned *schedulePlan) error {
 	d := planned.decision
-	if d.Action == series.None {
+	if d.Action == scheduleplan.None {
 		return nil
 	}
 	observed := planned.observed
@@ -207,7 +207,7 @@ func (r *EtcdBackupScheduleReconciler) performAction(ctx context.Context, planne
 		Schedule: planned.schedule, Cluster: observed.Cluster, Backups: observed.Backups, StoreCheck: observed.StoreCheck,
 		Store: observed.Store, CheckScope: observed.CheckScope, RecoveryScope: observed.RecoveryScope, ArchivePeriod: observed.Observation.Archive.Period,
 	}
-	if d.Action == series.CheckStore {
+	if d.Action == scheduleplan.CheckStore {
 		var err error
 		if scope.ExpireArchive, err = r.liveBackupObserver().MayExpireArchive(ctx, planned.schedule, observed); err != nil {
 			return err
@@ -228,7 +228,7 @@ func (r *EtcdBackupScheduleReconciler) performAction(ctx context.Context, planne
 
 // updateStatus updates the metrics, and applies the status if it has changed.
 func (r *EtcdBackupScheduleReconciler) updateStatus(
-	ctx context.Context, planned *schedulePlan, performed, next series.Decision, health series.Health, drillView backups.DrillView,
+	ctx context.Context, planned *schedulePlan, performed, next scheduleplan.Decision, health scheduleplan.Health, drillView backups.DrillView,
 ) error {
 	s := planned.schedule
 	desired := backups.ForSchedule(s, backups.ScheduleView{
@@ -251,7 +251,7 @@ func (r *EtcdBackupScheduleReconciler) updateStatus(
 // reportConditionChanges emits one Event for each condition whose status or reason has changed. Events for actions
 // come from performAction.
 func (r *EtcdBackupScheduleReconciler) reportConditionChanges(
-	ctx context.Context, s *v1alpha1.EtcdBackupSchedule, desired v1alpha1.EtcdBackupScheduleStatus, d series.Decision,
+	ctx context.Context, s *v1alpha1.EtcdBackupSchedule, desired v1alpha1.EtcdBackupScheduleStatus, d scheduleplan.Decision,
 ) {
 	for _, c := range desired.Conditions {
 		if c.Type == v1alpha1.ConditionStoreChecked || c.Type == v1alpha1.ConditionReconciling || c.Type == v1alpha1.ConditionStalled {
@@ -276,8 +276,8 @@ func (r *EtcdBackupScheduleReconciler) reportConditionChanges(
 const schedulePollInterval = time.Minute
 
 // scheduleRequeueAfter returns the delay until the next reconcile.
-func scheduleRequeueAfter(o series.Observation, next series.Decision) time.Duration {
-	if o.TemplateProblem != nil && series.BlocksBackups(next.Reason) {
+func scheduleRequeueAfter(o scheduleplan.Observation, next scheduleplan.Decision) time.Duration {
+	if o.TemplateProblem != nil && scheduleplan.BlocksBackups(next.Reason) {
 		return minNonZero(next.RequeueAfter, steadyPollInterval)
 	}
 	return minNonZero(next.RequeueAfter, schedulePollInterval)

@@ -13,7 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
 // TestScheduleRuns verifies that backups are created from the template at the scheduled times, one at a time, with no
@@ -32,7 +32,7 @@ func TestScheduleRuns(t *testing.T) {
 	}
 
 	slot := s.advanceToNextRun()
-	first := schedule.Name("often", slot)
+	first := timetable.Name("often", slot)
 	s.wantWrites(t, 3, "a run, with its backup, its mark and the status,", func() { current = s.settleSchedule() })
 	s.wantBackups(first)
 	if st := current.Status; st.LastBackup != first || !st.LastScheduleTime.Time.Equal(slot) || !slices.Equal(st.Active, []string{first}) ||
@@ -46,7 +46,7 @@ func TestScheduleRuns(t *testing.T) {
 	}
 
 	// The second backup is created only after the first has finished.
-	second := schedule.Name("often", s.advanceToNextRun())
+	second := timetable.Name("often", s.advanceToNextRun())
 	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "StillRunning", first)
 	s.wantBackups(first)
 	s.wantSteadyState()
@@ -71,7 +71,7 @@ func TestScheduleMissed(t *testing.T) {
 	for range 5 {
 		s.advanceToNextRun()
 	}
-	name := schedule.Name("often", s.now)
+	name := timetable.Name("often", s.now)
 	s.now = s.now.Add(10 * time.Minute)
 	s.settleSchedule()
 	s.wantBackups(name)
@@ -86,7 +86,7 @@ func TestScheduleImmediate(t *testing.T) {
 	t.Parallel()
 	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Immediate = true })
 	current := s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "")
-	first := schedule.Name("often", current.CreationTimestamp.Time)
+	first := timetable.Name("often", current.CreationTimestamp.Time)
 	s.wantBackups(first)
 	s.finishBackup(first, true)
 	s.settleSchedule()
@@ -123,7 +123,7 @@ func TestScheduleSuspended(t *testing.T) {
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Suspend = false })
 	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "")
 	s.wantBackups()
-	name := schedule.Name("often", s.advanceToNextRun())
+	name := timetable.Name("often", s.advanceToNextRun())
 	s.settleSchedule()
 	s.wantBackups(name)
 }

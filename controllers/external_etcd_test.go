@@ -14,7 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -59,7 +59,7 @@ func TestExternalSchedule(t *testing.T) {
 	}
 	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "SecretInvalid", `no Secret "kube"`)
 	s.createExternalSecret(allowed)
-	first := schedule.Name("often", s.advanceToNextRun())
+	first := timetable.Name("often", s.advanceToNextRun())
 	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "SecretInvalid", "does not list https://evil.example:2379")
 	s.backupFixtureFor(first).wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "SecretInvalid", "does not list")
 	wantHealthy(0)
@@ -108,7 +108,7 @@ func TestRestoredControlPlaneKeepsItsBackup(t *testing.T) {
 	})
 	s.createExternalSecret(endpoint)
 	s.settleSchedule()
-	name := schedule.Name("often", s.advanceToNextRun())
+	name := timetable.Name("often", s.advanceToNextRun())
 	s.settleSchedule()
 	backup := s.backupFixtureFor(name)
 	storedAs := builders.BackupName(backup.settleBackup())

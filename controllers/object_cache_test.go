@@ -22,7 +22,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/operator/backups"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -177,7 +177,7 @@ func TestCrowdedNamespace(t *testing.T) {
 		c := &v1alpha1.EtcdCluster{ObjectMeta: objectMeta(name), Spec: s.cluster.Spec}
 		pod := &corev1.Pod{ObjectMeta: objectMeta(name + "-0"), Spec: podSpec}
 		pvc := &corev1.PersistentVolumeClaim{ObjectMeta: objectMeta(resource.PVCName(1, names.Pod(name, 0))), Spec: pvcSpec}
-		hourly, backup := newHourlySchedule(c), &v1alpha1.EtcdBackup{ObjectMeta: objectMeta(schedule.Name(name, s.now)), Spec: backupSpec}
+		hourly, backup := newHourlySchedule(c), &v1alpha1.EtcdBackup{ObjectMeta: objectMeta(timetable.Name(name, s.now)), Spec: backupSpec}
 		pod.Labels, pvc.Labels, hourly.Name, backup.Spec.ClusterName = resource.CacheLabels(name), resource.CacheLabels(name), name, name
 		for _, o := range []client.Object{c, pod, pvc, hourly, backup} {
 			create(t, o)

@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -73,7 +73,7 @@ func TestFormerOperatorChangesNothing(t *testing.T) {
 func TestOneOperatorGetsAnExternalEtcd(t *testing.T) {
 	t.Parallel()
 	s := newExternalScheduleFixture(t)
-	name := schedule.Name("often", s.advanceToNextRun())
+	name := timetable.Name("often", s.advanceToNextRun())
 	slower := newTestOperator("other/b")
 	slower.Observer.Now = s.Observer.Now
 	race := func(obj client.Object, loser reconcile.Reconciler, win func()) {
@@ -116,7 +116,7 @@ func TestHandoverOfExternalEtcd(t *testing.T) {
 	s := newExternalScheduleFixture(t)
 	s.settleSchedule()
 	s.updateSchedule(func(o *v1alpha1.EtcdBackupSchedule) { assignTo(o, "other/b") })
-	name := schedule.Name("often", s.advanceToNextRun())
+	name := timetable.Name("often", s.advanceToNextRun())
 	s.settleSchedule()
 	run := s.backupFixtureFor(name)
 	run.settleBackup()

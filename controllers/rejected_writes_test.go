@@ -19,7 +19,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/test/advice"
 )
 
@@ -72,7 +72,7 @@ func TestScheduleAtItsQuota(t *testing.T) {
 		}
 		return nil
 	}
-	third := schedule.Name("often", s.advanceToNextRun())
+	third := timetable.Name("often", s.advanceToNextRun())
 	for range 2 {
 		if result, err := s.reconcileSchedule(); err != nil || result.RequeueAfter == 0 {
 			t.Errorf("Reconcile returned %v and RequeueAfter %s", err, result.RequeueAfter)

@@ -14,8 +14,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/backups"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
 // TestScheduleConfirms verifies that a decision based on a stale cache is not carried out. A user has just deleted the
@@ -40,7 +40,7 @@ func TestScheduleConfirms(t *testing.T) {
 	s.wantBackups(names[0])
 	// A backup that the cache does not show yet is not created again.
 	s.Observer.Cached = apiServer
-	name := schedule.Name("often", s.advanceToNextRun())
+	name := timetable.Name("often", s.advanceToNextRun())
 	s.Observer.Cached = staleCache
 	for range 3 {
 		reconcileOnce(t, s.controller, s.schedule)
@@ -61,7 +61,7 @@ func TestScheduleInterrupted(t *testing.T) {
 	reader := staleClient{apiServer, func(o any) {
 		if list, ok := o.(*v1alpha1.EtcdBackupList); ok {
 			for i := range list.Items {
-				list.Items[i].CreationTimestamp.Time, _ = schedule.SlotOf("often", list.Items[i].Name)
+				list.Items[i].CreationTimestamp.Time, _ = timetable.SlotOf("often", list.Items[i].Name)
 			}
 		}
 	}}
@@ -69,7 +69,7 @@ func TestScheduleInterrupted(t *testing.T) {
 	var wantNames []string
 	for n := range 6 {
 		s.failNthWrite(n/2+1, n%2 == 1) // The writes are: backup, mark, status. From the third run on, a deletion comes first.
-		name := schedule.Name("often", s.advanceToNextRun())
+		name := timetable.Name("often", s.advanceToNextRun())
 		s.reconcileWithRetries()
 		s.finishBackup(name, true)
 		s.reconcileWithRetries()
@@ -116,7 +116,7 @@ func (s *scheduleFixture) reconcileWithRetries() {
 func TestScheduleActionPreconditions(t *testing.T) {
 	t.Parallel()
 	s := newScheduleFixture(t, nil)
-	createDecision := series.Decision{Action: series.Make, Backup: "often-202611280300"}
+	createDecision := scheduleplan.Decision{Action: scheduleplan.Make, Backup: "often-202611280300"}
 	scope := &backups.ScheduleScope{Schedule: s.getSchedule(), Store: s.getStore()}
 	for range 2 {
 		if err := s.backupActor().DoScheduleAction(t.Context(), scope, createDecision); err != nil {
@@ -124,7 +124,7 @@ func TestScheduleActionPreconditions(t *testing.T) {
 		}
 	}
 	s.wantBackups(createDecision.Backup)
-	deleteDecision := series.Decision{Action: series.Delete, Backup: createDecision.Backup}
+	deleteDecision := scheduleplan.Decision{Action: scheduleplan.Delete, Backup: createDecision.Backup}
 	if err := s.backupActor().DoScheduleAction(t.Context(), scope, deleteDecision); !errors.Is(err, act.ErrNotYet) {
 		t.Errorf("deleting a backup that was not observed: %v", err)
 	}
@@ -156,7 +156,7 @@ func TestScheduleRecordsInterruptedRun(t *testing.T) {
 			s.reconcileWithRetries()
 			s.beforeWrite, s.afterWrite = nil, nil
 			slot := s.getSchedule().CreationTimestamp.UTC().Truncate(60e9)
-			first := schedule.Name("often", slot)
+			first := timetable.Name("often", slot)
 			s.wantBackups(first)
 			if s.getBackup(first).Status.ScheduleName != "often" {
 				t.Error("the backup is not marked")

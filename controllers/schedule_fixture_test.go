@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
 // scheduleFixture is a running cluster with one EtcdBackupSchedule, its reconciler and a fake clock. The test sets the
@@ -106,7 +106,7 @@ func (s *scheduleFixture) wantScheduleCondition(conditionType string, status met
 // advanceToNextRun sets the clock to the next scheduled time, and returns that time.
 func (s *scheduleFixture) advanceToNextRun() time.Time {
 	s.t.Helper()
-	cron, err := schedule.Parse(s.getSchedule().Spec.Schedule, "")
+	cron, err := timetable.Parse(s.getSchedule().Spec.Schedule, "")
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -158,7 +158,7 @@ func (s *scheduleFixture) finishBackup(name string, succeeded bool) {
 // runBackup lets the schedule create its next backup, finishes the backup, and returns its name.
 func (s *scheduleFixture) runBackup(succeeded bool) string {
 	s.t.Helper()
-	name := schedule.Name("often", s.advanceToNextRun())
+	name := timetable.Name("often", s.advanceToNextRun())
 	s.settleSchedule()
 	s.finishBackup(name, succeeded)
 	s.settleSchedule()

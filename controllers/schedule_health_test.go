@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/observe"
 )
 
@@ -137,7 +137,7 @@ func TestScheduleWithStalledBackup(t *testing.T) {
 	t.Parallel()
 	s := newScheduleFixture(t, nil)
 	s.runBackup(true)
-	name := schedule.Name("often", s.advanceToNextRun())
+	name := timetable.Name("often", s.advanceToNextRun())
 	s.settleSchedule()
 	b := s.backupFixtureFor(name)
 	failCreation[*batchv1.Job](s.testOperator, errNoLimits)

@@ -18,8 +18,8 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/backups"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/test/advice"
 )
@@ -97,7 +97,7 @@ func TestScheduleChecksTheStore(t *testing.T) {
 
 	// If the previous Job still exists, it is deleted first.
 	scope := &backups.ScheduleScope{Schedule: s.getSchedule(), StoreCheck: job}
-	if err := s.backupActor().DoScheduleAction(t.Context(), scope, series.Decision{Action: series.CheckStore}); !errors.Is(err, act.ErrNotYet) {
+	if err := s.backupActor().DoScheduleAction(t.Context(), scope, scheduleplan.Decision{Action: scheduleplan.CheckStore}); !errors.Is(err, act.ErrNotYet) {
 		t.Errorf("while the previous Job exists: %v", err)
 	}
 	wantNotFound[batchv1.Job](t, s.storeCheckJobKey())
@@ -110,7 +110,7 @@ func (s *scheduleFixture) storeCheckJobKey() client.ObjectKey {
 // addBackup creates a completed backup of the given age and returns its name. With age 0, the backup is still running.
 func (s *scheduleFixture) addBackup(age time.Duration) string {
 	s.t.Helper()
-	name := schedule.Name(s.schedule.Name, time.Now().AddDate(-1, 0, 0).Add(-age))
+	name := timetable.Name(s.schedule.Name, time.Now().AddDate(-1, 0, 0).Add(-age))
 	b := resource.ScheduledBackup(s.schedule, s.getStore(), name)
 	create(s.t, b)
 	b.Status.ScheduleName = s.schedule.Name

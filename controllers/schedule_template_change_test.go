@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -27,7 +27,7 @@ func TestScheduleWithCorrectedPVC(t *testing.T) {
 	s := newScheduleFixtureWithoutSecret(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.WhenExpired = v1alpha1.ExpiryDelete })
 	s.recreateStore("volume://bakcups")
 	s.settleSchedule()
-	stuckName := schedule.Name("often", s.advanceToNextRun())
+	stuckName := timetable.Name("often", s.advanceToNextRun())
 	s.settleSchedule()
 	b := s.getBackup(stuckName)
 	create(t, resource.SaveJob(b, s.cluster, resource.JobInputs{BackupImage: "backup", MemberImage: "member"}))
@@ -41,7 +41,7 @@ func TestScheduleWithCorrectedPVC(t *testing.T) {
 	s.wantBackups(stuckName)
 
 	s.recreateStore("volume://backups")
-	next := schedule.Name("often", s.advanceToNextRun())
+	next := timetable.Name("often", s.advanceToNextRun())
 	s.settleSchedule()
 	s.wantBackups(next)
 }
@@ -50,7 +50,7 @@ func TestScheduleWithCorrectedPVC(t *testing.T) {
 func (s *scheduleFixture) createBlockedBackup(slot time.Time) *backupFixture {
 	s.t.Helper()
 	s.settleSchedule()
-	b := s.backupFixtureFor(schedule.Name("often", slot))
+	b := s.backupFixtureFor(timetable.Name("often", slot))
 	b.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "SecretInvalid", "")
 	return b
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backups"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -76,7 +76,7 @@ func (c *Cluster) seedChecks(ctx context.Context, s *v1alpha1.EtcdBackupSchedule
 
 func (c *Cluster) seedBackup(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, store *v1alpha1.EtcdBackupStore, slot time.Time) error {
 	api, cluster, at := c.fleet.Client, c.Object(), metav1.NewTime(slot)
-	b := resource.ScheduledBackup(s, store, schedule.Name(s.Name, slot))
+	b := resource.ScheduledBackup(s, store, timetable.Name(s.Name, slot))
 	if err := api.Create(ctx, b); err != nil {
 		return err
 	}

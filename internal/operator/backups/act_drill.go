@@ -10,7 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/act"
-	"github.com/quorate/quorate/internal/operator/backups/drill"
+	"github.com/quorate/quorate/internal/operator/backups/drillplan"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -27,9 +27,9 @@ type DrillScope struct {
 // DoDrillAction creates or deletes the temporary cluster of a drill. Both are idempotent. A cluster is deleted only if
 // it is unchanged since the observation, and only if a drill of this schedule created it. The caller records the
 // drill's result in the status.
-func (a Actor) DoDrillAction(ctx context.Context, s *DrillScope, d drill.Decision) error {
+func (a Actor) DoDrillAction(ctx context.Context, s *DrillScope, d drillplan.Decision) error {
 	switch d.Action {
-	case drill.Begin:
+	case drillplan.Begin:
 		backup := &v1alpha1.EtcdBackup{}
 		if err := a.APIReader.Get(ctx, client.ObjectKey{Namespace: s.Schedule.Namespace, Name: d.Backup}, backup); err != nil {
 			return fmt.Errorf("read EtcdBackup %q: %w", d.Backup, err)
@@ -48,7 +48,7 @@ func (a Actor) DoDrillAction(ctx context.Context, s *DrillScope, d drill.Decisio
 		}
 		s.DrillCluster = cluster
 		return nil
-	case drill.Remove:
+	case drillplan.Remove:
 		c := s.DrillCluster
 		switch {
 		case c == nil || c.Name != d.Name:
@@ -63,7 +63,7 @@ func (a Actor) DoDrillAction(ctx context.Context, s *DrillScope, d drill.Decisio
 			return fmt.Errorf("delete EtcdCluster %q: %w", c.Name, err)
 		}
 		return nil
-	case drill.Record:
+	case drillplan.Record:
 		return nil
 	default:
 		return fmt.Errorf("unsupported action %s", d.Action)

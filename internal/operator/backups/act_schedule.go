@@ -14,9 +14,9 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/operator/act"
-	"github.com/quorate/quorate/internal/operator/backups/archiving"
+	"github.com/quorate/quorate/internal/operator/backups/archiveplan"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -40,11 +40,11 @@ type ScheduleScope struct {
 
 // DoScheduleAction creates, deletes or marks an EtcdBackup, or starts a store check. Each action is
 // idempotent: a backup is named after its time slot, and is deleted only if it is unchanged since the observation.
-func (a Actor) DoScheduleAction(ctx context.Context, s *ScheduleScope, d series.Decision) error {
+func (a Actor) DoScheduleAction(ctx context.Context, s *ScheduleScope, d scheduleplan.Decision) error {
 	switch d.Action {
-	case series.Make:
+	case scheduleplan.Make:
 		return a.createScheduledBackup(ctx, s, d.Backup)
-	case series.Delete:
+	case scheduleplan.Delete:
 		b := s.Backups[d.Backup]
 		if b == nil {
 			return act.NotYetf("EtcdBackup %q was not observed", d.Backup)
@@ -53,11 +53,11 @@ func (a Actor) DoScheduleAction(ctx context.Context, s *ScheduleScope, d series.
 			return fmt.Errorf("delete EtcdBackup %q: %w", d.Backup, err)
 		}
 		return nil
-	case series.CheckStore:
+	case scheduleplan.CheckStore:
 		return a.checkStore(ctx, s)
-	case series.Mark:
+	case scheduleplan.Mark:
 		return a.setBackupAvailability(ctx, s, d)
-	case series.Record:
+	case scheduleplan.Record:
 		return nil
 	default:
 		return fmt.Errorf("unsupported action %s", d.Action)
@@ -65,8 +65,8 @@ func (a Actor) DoScheduleAction(ctx context.Context, s *ScheduleScope, d series.
 }
 
 // DoArchiverAction creates the desired Job of an archiver, or deletes the observed one. Both are idempotent.
-func (a Actor) DoArchiverAction(ctx context.Context, action archiving.Action, observed, desired *batchv1.Job) error {
-	if action == archiving.Stop {
+func (a Actor) DoArchiverAction(ctx context.Context, action archiveplan.Action, observed, desired *batchv1.Job) error {
+	if action == archiveplan.Stop {
 		return a.DeleteJob(ctx, observed)
 	}
 	return a.CreateJob(ctx, desired)

@@ -15,8 +15,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/act"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -33,7 +33,7 @@ func (a Actor) checkStore(ctx context.Context, s *ScheduleScope) error {
 		return act.NotYetf("Job %q of the last time goes first", old.Name)
 	}
 	request := resource.StoreCheckRequest{
-		NamePrefix: schedule.NamePrefix(s.Schedule.Name), ExpectedBackups: expectedBackupNames(s),
+		NamePrefix: timetable.NamePrefix(s.Schedule.Name), ExpectedBackups: expectedBackupNames(s),
 		Cluster: s.Cluster, Scope: s.CheckScope, RecoveryScope: s.RecoveryScope, ExpireArchive: s.ExpireArchive,
 	}
 	in := a.JobInputs(s.Cluster, slices.Collect(maps.Values(s.Backups))...)
@@ -62,7 +62,7 @@ func expectedBackupNames(s *ScheduleScope) []string {
 
 // setBackupAvailability records in a backup's Available condition whether it exists in the store. It uses optimistic
 // locking.
-func (a Actor) setBackupAvailability(ctx context.Context, s *ScheduleScope, d series.Decision) error {
+func (a Actor) setBackupAvailability(ctx context.Context, s *ScheduleScope, d scheduleplan.Decision) error {
 	b := s.Backups[d.Backup]
 	if b == nil {
 		return act.NotYetf("EtcdBackup %q was not observed", d.Backup)

@@ -16,15 +16,15 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/operator/backups/archiving"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/archiveplan"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // ArchiveResult is the observation of a schedule's archive, with the objects needed to act on it.
 type ArchiveResult struct {
-	Observation archiving.Observation
+	Observation archiveplan.Observation
 	// Job is the archiver's Job, and DesiredJob the one that should run. Each may be nil.
 	Job, DesiredJob *batchv1.Job
 }
@@ -37,7 +37,7 @@ func (o Observer) ObserveArchive(ctx context.Context, s *v1alpha1.EtcdBackupSche
 		return res, err
 	}
 	obs, c := &res.Observation, of.Cluster
-	obs.Enabled, obs.Series, obs.Status, obs.Condition = true, of.Observation, s.Status.Record.Archive, ArchivingCondition(s)
+	obs.Enabled, obs.SchedulePlan, obs.Status, obs.Condition = true, of.Observation, s.Status.Record.Archive, ArchivingCondition(s)
 	schedules, err := o.ListSchedulesOf(ctx, client.ObjectKey{Namespace: s.Namespace, Name: s.Spec.ClusterName})
 	if oldest := observe.FindArchivingSchedule(schedules); oldest != nil && oldest.Name != s.Name {
 		obs.OlderSchedule = oldest.Name
@@ -47,7 +47,7 @@ func (o Observer) ObserveArchive(ctx context.Context, s *v1alpha1.EtcdBackupSche
 	}
 	// An outvoted member may serve bad records until it is replaced or cleared, so that needs a base too.
 	obs.Scope, obs.Rewound = resource.Scope(of.BackupInputs.Store, of.BackupInputs.Timeline, c.Status.Record.OutvotedMembers), c.Status.Record.Rewind != nil
-	obs.Hibernating = IsHibernating(c) && !obs.Series.Cluster.Fenced
+	obs.Hibernating = IsHibernating(c) && !obs.SchedulePlan.Cluster.Fenced
 	if version, err := etcd.ParseVersion(c.Status.Version); err == nil {
 		obs.EtcdVersion = version.Line()
 	}
@@ -89,17 +89,17 @@ func ArchivingCondition(s *v1alpha1.EtcdBackupSchedule) metav1.Condition {
 	return metav1.Condition{Type: c.Type, Status: c.Status, Reason: c.Reason, Message: c.Message}
 }
 
-// summarizeArchive returns the arguments of series.Health.WithArchive for the schedule that archives c.
-func summarizeArchive(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) (series.HealthState, string) {
+// summarizeArchive returns the arguments of scheduleplan.Health.WithArchive for the schedule that archives c.
+func summarizeArchive(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) (scheduleplan.HealthState, string) {
 	switch condition := ArchivingCondition(s); {
 	case s.Spec.Suspend || c.Spec.Hibernated || c.Status.Record.Fence != "":
-		return series.HealthRecent, "The archive is paused."
+		return scheduleplan.HealthRecent, "The archive is paused."
 	case condition.Status == metav1.ConditionTrue:
-		return series.HealthRecent, fmt.Sprintf("EtcdBackupSchedule %q archives every write.", s.Name)
-	case archiving.IsFault(condition):
-		return series.HealthArchiveBroken, fmt.Sprintf("The archive of EtcdBackupSchedule %q does not work. %s", s.Name, condition.Message)
+		return scheduleplan.HealthRecent, fmt.Sprintf("EtcdBackupSchedule %q archives every write.", s.Name)
+	case archiveplan.IsFault(condition):
+		return scheduleplan.HealthArchiveBroken, fmt.Sprintf("The archive of EtcdBackupSchedule %q does not work. %s", s.Name, condition.Message)
 	}
-	return series.HealthArchiveStarting, fmt.Sprintf("The archive of EtcdBackupSchedule %q is starting.", s.Name)
+	return scheduleplan.HealthArchiveStarting, fmt.Sprintf("The archive of EtcdBackupSchedule %q is starting.", s.Name)
 }
 
 // MayExpireArchive reports whether a store check that starts now may delete segments. Without any spec.archive, each schedule

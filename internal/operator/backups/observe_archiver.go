@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/backups/archiving"
+	"github.com/quorate/quorate/internal/operator/backups/archiveplan"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -121,7 +121,7 @@ func (o Observer) askAgents(ctx context.Context, c *v1alpha1.EtcdCluster, secret
 }
 
 // findLatestArchiverReport returns the most recent status of the archiver with this ID, or nil.
-func findLatestArchiverReport(reports []*memberapi.Report, id string, now time.Time) *archiving.Report {
+func findLatestArchiverReport(reports []*memberapi.Report, id string, now time.Time) *archiveplan.Report {
 	const maxAge = 365 * 24 * time.Hour // A larger value could overflow.
 	var latest *memberapi.ArchiveStatus
 	for _, r := range reports {
@@ -132,7 +132,7 @@ func findLatestArchiverReport(reports []*memberapi.Report, id string, now time.T
 	if latest == nil {
 		return nil
 	}
-	report := &archiving.Report{
+	report := &archiveplan.Report{
 		Received:      now.Add(-time.Duration(min(latest.AgeMillis, maxAge.Milliseconds())) * time.Millisecond),
 		CompleteAfter: latest.CompleteAfter, FoundGap: latest.GapUnixMilli > 0, LacksBase: latest.LacksBase, Failure: backupformat.Reason(latest.Reason),
 	}

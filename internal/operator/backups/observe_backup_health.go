@@ -11,7 +11,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/storeref"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -19,12 +19,12 @@ import (
 
 // ObserveHealth returns the health of a cluster's backups. No destructive action depends on it, so even a confirming
 // observer lists backups and schedules from the cache.
-func (o Observer) ObserveHealth(ctx context.Context, c *v1alpha1.EtcdCluster) (series.Health, error) {
+func (o Observer) ObserveHealth(ctx context.Context, c *v1alpha1.EtcdCluster) (scheduleplan.Health, error) {
 	schedules, err := o.ListSchedulesOf(ctx, client.ObjectKeyFromObject(c))
 	if err != nil {
-		return series.Health{}, err
+		return scheduleplan.Health{}, err
 	}
-	summary := series.Cluster{
+	summary := scheduleplan.Cluster{
 		Name: c.Name, Formed: c.Status.ClusterID != "", Hibernated: c.Spec.Hibernated, Fenced: c.Status.Record.Fence != "",
 		Restored: c.Status.Record.Restore != nil,
 	}
@@ -37,38 +37,38 @@ func (o Observer) ObserveHealth(ctx context.Context, c *v1alpha1.EtcdCluster) (s
 
 // ObserveExternalHealth returns the health of the backups of an external etcd. It is unknown unless a schedule of this
 // operator names that etcd, because nothing else shows that the etcd still exists.
-func (o Observer) ObserveExternalHealth(ctx context.Context, name client.ObjectKey) (h series.Health, scheduled bool, _ error) {
+func (o Observer) ObserveExternalHealth(ctx context.Context, name client.ObjectKey) (h scheduleplan.Health, scheduled bool, _ error) {
 	schedules, err := o.ListSchedulesOf(ctx, name)
 	if !slices.ContainsFunc(schedules, func(s v1alpha1.EtcdBackupSchedule) bool { return s.Status.Operator == o.Self }) {
 		return h, false, err
 	}
-	h, err = o.evaluateBackupHealth(ctx, name.Namespace, series.Cluster{Name: name.Name, Formed: true}, nil, schedules)
+	h, err = o.evaluateBackupHealth(ctx, name.Namespace, scheduleplan.Cluster{Name: name.Name, Formed: true}, nil, schedules)
 	return h, true, err
 }
 
 // evaluateBackupHealth returns the health of all backups of a source. c is nil for an external etcd.
 func (o Observer) evaluateBackupHealth(
-	ctx context.Context, namespace string, summary series.Cluster, c *v1alpha1.EtcdCluster, schedules []v1alpha1.EtcdBackupSchedule,
-) (series.Health, error) {
+	ctx context.Context, namespace string, summary scheduleplan.Cluster, c *v1alpha1.EtcdCluster, schedules []v1alpha1.EtcdBackupSchedule,
+) (scheduleplan.Health, error) {
 	backups := &v1alpha1.EtcdBackupList{}
 	if err := o.CacheReader().List(ctx, backups, client.InNamespace(namespace), objectcache.OfSource(summary.Name), client.UnsafeDisableDeepCopy); err != nil {
-		return series.Health{}, fmt.Errorf("list EtcdBackups: %w", err)
+		return scheduleplan.Health{}, fmt.Errorf("list EtcdBackups: %w", err)
 	}
-	var clusterBackups []series.Backup
+	var clusterBackups []scheduleplan.Backup
 	for i := range backups.Items {
 		if b := &backups.Items[i]; isBackupOfCluster(b, c) {
 			clusterBackups = append(clusterBackups, summarizeBackup(b, o.Now()))
 		}
 	}
-	var sources []series.Source
+	var sources []scheduleplan.Source
 	for i := range schedules {
 		store, _, err := o.GetStore(ctx, namespace, storeref.Name(schedules[i].Spec.StoreName, c))
 		if err != nil {
-			return series.Health{}, err
+			return scheduleplan.Health{}, err
 		}
 		sources = append(sources, summarizeSchedule(&schedules[i], c, store))
 	}
-	health := o.checkStorePVC(ctx, series.HealthOf(clusterBackups, sources, summary, o.Now()), backups.Items)
+	health := o.checkStorePVC(ctx, scheduleplan.HealthOf(clusterBackups, sources, summary, o.Now()), backups.Items)
 	if storeref.OfRecovery(c) == "" {
 		if c != nil && c.Spec.Bootstrap != nil {
 			health = health.WithoutRecovery(c.Spec.Bootstrap.Copy)
@@ -82,8 +82,8 @@ func (o Observer) evaluateBackupHealth(
 // checkStorePVC changes the health from recent or blocked to missing if the PVC with the last backup is deleted or terminating.
 // Finished Jobs keep a terminating PVC for up to a day, and its data can be rescued only until then. If the PVC cannot
 // be read, the health is returned unchanged.
-func (o Observer) checkStorePVC(ctx context.Context, h series.Health, backups []v1alpha1.EtcdBackup) series.Health {
-	if h.State != series.HealthRecent && h.State != series.HealthBlocked {
+func (o Observer) checkStorePVC(ctx context.Context, h scheduleplan.Health, backups []v1alpha1.EtcdBackup) scheduleplan.Health {
+	if h.State != scheduleplan.HealthRecent && h.State != scheduleplan.HealthBlocked {
 		return h
 	}
 	for i := range backups {
@@ -95,10 +95,10 @@ func (o Observer) checkStorePVC(ctx context.Context, h series.Health, backups []
 		pvc := &corev1.PersistentVolumeClaim{}
 		switch err := o.Live.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: name}, pvc); {
 		case apierrors.IsNotFound(err):
-			h.State, h.Message = series.HealthMissing, fmt.Sprintf("PVC %q with the last verified backup, EtcdBackup %q, does not exist any more. "+
+			h.State, h.Message = scheduleplan.HealthMissing, fmt.Sprintf("PVC %q with the last verified backup, EtcdBackup %q, does not exist any more. "+
 				"Create it again, and make another backup.", name, b.Name)
 		case err == nil && pvc.DeletionTimestamp != nil:
-			h.State, h.Message = series.HealthMissing, fmt.Sprintf(`PVC %q with the last verified backup, EtcdBackup %q, is being deleted. `+
+			h.State, h.Message = scheduleplan.HealthMissing, fmt.Sprintf(`PVC %q with the last verified backup, EtcdBackup %q, is being deleted. `+
 				`To keep its data, run now: kubectl patch pv %s -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`, name, b.Name, pvc.Spec.VolumeName)
 		}
 	}

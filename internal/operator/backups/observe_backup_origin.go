@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -32,12 +32,12 @@ func (o Observer) observeBackupOrigin(ctx context.Context, b *v1alpha1.EtcdBacku
 		return err
 	}
 	name, s := b.Labels[v1alpha1.LabelSchedule], &v1alpha1.EtcdBackupSchedule{}
-	slot, ok := schedule.SlotOf(name, b.Name)
+	slot, ok := timetable.SlotOf(name, b.Name)
 	if !ok {
 		return nil
 	}
 	_, err := observe.GetIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackupSchedule, b.Namespace, name, s)
-	obs.Scheduled, obs.TooLate = true, o.Now().Sub(slot) > series.MaxStartDelay+durationOrDefault(s.Spec.Jitter, 0)
+	obs.Scheduled, obs.TooLate = true, o.Now().Sub(slot) > scheduleplan.MaxStartDelay+durationOrDefault(s.Spec.Jitter, 0)
 	return err
 }
 
@@ -70,7 +70,7 @@ func mayBeOtherLineage(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) bool {
 
 // findFormerLineages returns the lineages in the schedule's store that the cluster does not continue, unless the user
 // has acknowledged them, or has excluded them from the bootstrap. c may be nil.
-func findFormerLineages(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, stored []v1alpha1.StoredLineage) (former []series.Lineage) {
+func findFormerLineages(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, stored []v1alpha1.StoredLineage) (former []scheduleplan.Lineage) {
 	var excluded []string
 	if c != nil && c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Restore != nil {
 		excluded = c.Spec.Bootstrap.Restore.Exclude
@@ -78,7 +78,7 @@ func findFormerLineages(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster,
 	for _, l := range stored {
 		isForeign := l.Relation != "" || isOtherLineage(c, l.ID, l.Timeline)
 		if isForeign && !slices.Contains(s.Spec.AcknowledgedLineages, l.ID) && !slices.Contains(excluded, l.Timeline) {
-			former = append(former, series.Lineage{
+			former = append(former, scheduleplan.Lineage{
 				ID: l.ID, LastBackup: ptr.Deref(l.LastBackupTime, metav1.Time{}).Time,
 				Descendant: l.Relation == string(backupformat.Descendant), Skipped: l.Relation == string(backupformat.Skipped),
 			})

@@ -13,7 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -43,7 +43,7 @@ func (o Observer) isBackupOutdated(
 ) (bool, error) {
 	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
 	if c != nil && c.Reason == string(reason.TooLate) {
-		slot, _ := schedule.SlotOf(s.Name, b.Name)
+		slot, _ := timetable.SlotOf(s.Name, b.Name)
 		return !slot.Before(s.CreationTimestamp.Truncate(time.Minute)), nil
 	}
 	if c == nil || c.ObservedGeneration != b.Generation || observe.RecordedOutcome(b) != "" {

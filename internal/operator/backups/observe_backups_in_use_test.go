@@ -8,8 +8,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
 // TestRetentionKeepsWhatIsRestoredFromAStore verifies that a restore that names only a store protects its backup from
@@ -23,7 +23,7 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 	s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1}
 	newBackup := func(startedAt time.Time) client.Object {
 		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{
-			Namespace: "prod", UID: "u1", Name: schedule.Name(s.Name, startedAt), Labels: map[string]string{v1alpha1.LabelSchedule: s.Name},
+			Namespace: "prod", UID: "u1", Name: timetable.Name(s.Name, startedAt), Labels: map[string]string{v1alpha1.LabelSchedule: s.Name},
 		}}
 		b.Spec.ClusterName, b.Status.StoreURL, b.Status.ScheduleName = "demo", store.Spec.URL, s.Name
 		b.Status.StartTime, b.Status.CompletionTime = new(metav1.NewTime(startedAt)), new(metav1.NewTime(startedAt.Add(time.Minute)))
@@ -76,7 +76,7 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 	} {
 		res, err := newTestObserver(store, newCluster(setFormed), newBackup(now.Add(-time.Hour)), newBackup(now), c.restore).ObserveSchedule(t.Context(), s)
 		must(t, err)
-		if d := series.Next(res.Observation, now.Add(2*time.Minute)); (d.Action != series.Delete) != c.wantKept {
+		if d := scheduleplan.Next(res.Observation, now.Add(2*time.Minute)); (d.Action != scheduleplan.Delete) != c.wantKept {
 			t.Errorf("%s: got decision %q %s; want the backup of 11:00 kept: %v", name, d.Action, d.Backup, c.wantKept)
 		}
 		toDelete := newBackup(now.Add(-time.Hour)).(*v1alpha1.EtcdBackup)

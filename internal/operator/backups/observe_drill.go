@@ -11,8 +11,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/storeref"
-	"github.com/quorate/quorate/internal/operator/backups/drill"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/drillplan"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -25,17 +25,17 @@ const (
 
 // DrillResult is the observation of a schedule's restore drills, with the objects needed to act on it.
 type DrillResult struct {
-	Observation drill.Observation
+	Observation drillplan.Observation
 	// ObservedSpec is the drill timing that is in effect. It is zero if spec.drill is not set.
-	ObservedSpec schedule.ObservedSpec
+	ObservedSpec timetable.ObservedSpec
 	// Cluster is the temporary drill cluster. It is nil if none exists.
 	Cluster *v1alpha1.EtcdCluster
 }
 
 // ObserveDrill observes the drills of a schedule. scheduleResult must be the result of ObserveSchedule for s.
 func (o Observer) ObserveDrill(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, scheduleResult *ScheduleResult) (*DrillResult, error) {
-	res := &DrillResult{Observation: drill.Observation{
-		Created: s.CreationTimestamp.Time, Cluster: drill.Cluster{Name: s.Spec.SourceName(), Found: scheduleResult.Observation.Cluster.Found},
+	res := &DrillResult{Observation: drillplan.Observation{
+		Created: s.CreationTimestamp.Time, Cluster: drillplan.Cluster{Name: s.Spec.SourceName(), Found: scheduleResult.Observation.Cluster.Found},
 	}}
 	obs := &res.Observation
 	if c := scheduleResult.Cluster; c != nil {
@@ -47,12 +47,12 @@ func (o Observer) ObserveDrill(ctx context.Context, s *v1alpha1.EtcdBackupSchedu
 	}
 	for _, b := range scheduleResult.clusterBackups {
 		if b.DeletingSince.IsZero() && b.Store == storeref.URL(scheduleResult.Store) {
-			obs.Backups = append(obs.Backups, schedule.Backup{Name: b.Name, Created: b.Created, Verified: b.IsVerified()})
+			obs.Backups = append(obs.Backups, timetable.Backup{Name: b.Name, Created: b.Created, Verified: b.IsVerified()})
 		}
 	}
 	names := []string{}
 	if running := s.Status.Drill; running != nil {
-		obs.ActiveRun = &drill.Run{Name: running.Name, Backup: running.Backup, Started: running.StartTime.Time}
+		obs.ActiveRun = &drillplan.Run{Name: running.Name, Backup: running.Backup, Started: running.StartTime.Time}
 		names = append(names, running.Name)
 	}
 	if last := s.Status.LastDrill; last != nil {
@@ -67,7 +67,7 @@ func (o Observer) ObserveDrill(ctx context.Context, s *v1alpha1.EtcdBackupSchedu
 		names = append(names, c.Name)
 	}
 	for _, name := range names {
-		if slot, ok := schedule.DrillSlotOf(s.Name, name); ok {
+		if slot, ok := timetable.DrillSlotOf(s.Name, name); ok {
 			obs.StartedSlots = append(obs.StartedSlots, slot)
 		}
 	}
@@ -80,20 +80,20 @@ func (o Observer) ObserveDrill(ctx context.Context, s *v1alpha1.EtcdBackupSchedu
 
 // observeDrillSpec reads spec.drill into obs and returns the timing that is in effect. Changed timing applies from now
 // on, but the first slot of an interval is still due immediately.
-func observeDrillSpec(obs *drill.Observation, s *v1alpha1.EtcdBackupSchedule, now time.Time) schedule.ObservedSpec {
+func observeDrillSpec(obs *drillplan.Observation, s *v1alpha1.EtcdBackupSchedule, now time.Time) timetable.ObservedSpec {
 	spec := s.Spec.Drill
 	if spec == nil {
-		return schedule.ObservedSpec{}
+		return timetable.ObservedSpec{}
 	}
 	obs.Enabled, obs.Timeout = true, durationOrDefault(spec.Timeout, defaultDrillTimeout)
-	obs.Drill = schedule.Spec{Schedule: s.Name, UID: string(s.UID), Suspended: s.Spec.Suspend, Jitter: durationOrDefault(s.Spec.Jitter, 0)}
+	obs.Drill = timetable.Spec{Schedule: s.Name, UID: string(s.UID), Suspended: s.Spec.Suspend, Jitter: durationOrDefault(s.Spec.Jitter, 0)}
 	slots, err := parseDrillSlots(s)
 	if err != nil {
 		obs.SpecError = "drill." + err.Error()
-		return schedule.ObservedSpec{Slots: obs.SpecError, Suspended: s.Spec.Suspend, Since: now.Truncate(time.Second)}
+		return timetable.ObservedSpec{Slots: obs.SpecError, Suspended: s.Spec.Suspend, Since: now.Truncate(time.Second)}
 	}
 	obs.Drill.Slots = slots
-	observedSpec := schedule.ObservedSpec{Slots: slots.String(), Suspended: s.Spec.Suspend, Since: now.Truncate(time.Second)}
+	observedSpec := timetable.ObservedSpec{Slots: slots.String(), Suspended: s.Spec.Suspend, Since: now.Truncate(time.Second)}
 	if recorded := s.Status.Record.ObservedDrillSchedule; recorded != nil {
 		observedSpec = observedSpecFromStatus(*recorded).Update(slots, s.Spec.Suspend, observedSpec.Since)
 	}
@@ -102,11 +102,11 @@ func observeDrillSpec(obs *drill.Observation, s *v1alpha1.EtcdBackupSchedule, no
 }
 
 // parseDrillSlots returns the times at which drills are due. The result must not be used if the error is not nil.
-func parseDrillSlots(s *v1alpha1.EtcdBackupSchedule) (schedule.Slots, error) {
+func parseDrillSlots(s *v1alpha1.EtcdBackupSchedule) (timetable.Slots, error) {
 	if cron := s.Spec.Drill.Schedule; cron != "" {
-		return schedule.Parse(cron, s.Spec.TimeZone)
+		return timetable.Parse(cron, s.Spec.TimeZone)
 	}
-	return schedule.NewInterval(durationOrDefault(s.Spec.Drill.Interval, defaultDrillInterval), s.CreationTimestamp.Time)
+	return timetable.NewInterval(durationOrDefault(s.Spec.Drill.Interval, defaultDrillInterval), s.CreationTimestamp.Time)
 }
 
 // listDrillClusters returns the schedule's drill clusters, and the other clusters that may occupy its names.
@@ -124,7 +124,7 @@ func (o Observer) listDrillClusters(ctx context.Context, s *v1alpha1.EtcdBackupS
 		}
 	}
 	named := &v1alpha1.EtcdClusterList{}
-	if err := o.CacheReader().List(ctx, named, client.InNamespace(s.Namespace), objectcache.NamedLike(schedule.DrillName(s.Name, o.Now()))); err != nil {
+	if err := o.CacheReader().List(ctx, named, client.InNamespace(s.Namespace), objectcache.NamedLike(timetable.DrillName(s.Name, o.Now()))); err != nil {
 		return nil, nil, fmt.Errorf("list EtcdClusters: %w", err)
 	}
 	for i := range named.Items {
@@ -137,7 +137,7 @@ func (o Observer) listDrillClusters(ctx context.Context, s *v1alpha1.EtcdBackupS
 
 // selectDrillCluster returns the drill cluster that the status records, or else the oldest, or nil. A schedule has
 // more than one only if labels were edited.
-func selectDrillCluster(owned []*v1alpha1.EtcdCluster, recorded *drill.Run) *v1alpha1.EtcdCluster {
+func selectDrillCluster(owned []*v1alpha1.EtcdCluster, recorded *drillplan.Run) *v1alpha1.EtcdCluster {
 	if len(owned) == 0 {
 		return nil
 	}

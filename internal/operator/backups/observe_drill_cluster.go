@@ -20,7 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/operator/backups/drill"
+	"github.com/quorate/quorate/internal/operator/backups/drillplan"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -29,9 +29,9 @@ import (
 
 // observeDrillCluster returns the progress of a drill cluster. The cluster named finishedName is not queried, because
 // its drill has finished.
-func (o Observer) observeDrillCluster(ctx context.Context, c *v1alpha1.EtcdCluster, finishedName string) (*drill.TempCluster, error) {
-	progress := &drill.TempCluster{
-		Run:      drill.Run{Name: c.Name, Backup: c.Annotations[resource.AnnotationDrillBackup], Started: c.CreationTimestamp.Time},
+func (o Observer) observeDrillCluster(ctx context.Context, c *v1alpha1.EtcdCluster, finishedName string) (*drillplan.TempCluster, error) {
+	progress := &drillplan.TempCluster{
+		Run:      drillplan.Run{Name: c.Name, Backup: c.Annotations[resource.AnnotationDrillBackup], Started: c.CreationTimestamp.Time},
 		Deleting: c.DeletionTimestamp != nil,
 	}
 	if progress.Deleting || c.Name == finishedName {
@@ -91,8 +91,8 @@ func (o Observer) observeDrillFailure(ctx context.Context, c *v1alpha1.EtcdClust
 // members cannot be queried, waitMessage gives the reason, and a later reconcile retries.
 func (o Observer) observeDrillData(
 	ctx context.Context, c *v1alpha1.EtcdCluster, backupName string,
-) (restored *drill.Comparison, waitMessage string, err error) {
-	restored = &drill.Comparison{MemberHashes: map[string]drill.Hash{}}
+) (restored *drillplan.Comparison, waitMessage string, err error) {
+	restored = &drillplan.Comparison{MemberHashes: map[string]drillplan.Hash{}}
 	if bootstrap := c.Status.Record.Bootstrap; bootstrap != nil && bootstrap.Restore != nil {
 		restored.RestoredSHA256, restored.VerifiedSegments = bootstrap.Restore.SHA256, bootstrap.Restore.VerifiedSegments
 	}
@@ -110,7 +110,7 @@ func (o Observer) observeDrillData(
 	if expectedHash == nil { // This includes a deleted EtcdBackup.
 		return restored, "", nil
 	}
-	restored.ExpectedHash = &drill.Hash{Revision: expectedHash.Revision, CompactRevision: expectedHash.CompactRevision, Hash: uint32(expectedHash.Hash)}
+	restored.ExpectedHash = &drillplan.Hash{Revision: expectedHash.Revision, CompactRevision: expectedHash.CompactRevision, Hash: uint32(expectedHash.Hash)}
 	target, err := o.buildDrillTarget(ctx, c)
 	if err != nil {
 		return nil, "", err
@@ -127,7 +127,7 @@ func (o Observer) observeDrillData(
 		return nil, fmt.Sprintf("EtcdCluster %q serves, and only %d of its %d members can be asked for their hashes.", c.Name, len(hashes), c.Spec.Replicas), nil
 	}
 	for endpoint, h := range hashes {
-		restored.MemberHashes[endpoint] = drill.Hash{Revision: h.Revision, CompactRevision: h.CompactRevision, Hash: h.Hash}
+		restored.MemberHashes[endpoint] = drillplan.Hash{Revision: h.Revision, CompactRevision: h.CompactRevision, Hash: h.Hash}
 	}
 	return restored, "", nil
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/backup/storeref"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -18,8 +18,8 @@ import (
 // of a check counts only for the settings with which it ran.
 func (o Observer) observeRecovery(
 	ctx context.Context, c *v1alpha1.EtcdCluster, schedules []v1alpha1.EtcdBackupSchedule, backups []v1alpha1.EtcdBackup,
-) (series.Recovery, error) {
-	r := series.Recovery{Store: storeref.OfRecovery(c), NamesOneBackup: backuppod.SelectForBootstrap(c).IsNamed()}
+) (scheduleplan.Recovery, error) {
+	r := scheduleplan.Recovery{Store: storeref.OfRecovery(c), NamesOneBackup: backuppod.SelectForBootstrap(c).IsNamed()}
 	store, _, err := o.GetStore(ctx, c.Namespace, r.Store)
 	r.NamesOtherData = !observe.SelectsOwnNewestBackup(c, *c.Spec.Bootstrap.Restore)
 	if store == nil {

@@ -17,8 +17,8 @@ import (
 	"github.com/quorate/quorate/internal/backup/retention"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -26,9 +26,9 @@ import (
 
 // ScheduleResult is the observation of one EtcdBackupSchedule, with the objects needed to act on it.
 type ScheduleResult struct {
-	Observation series.Observation
+	Observation scheduleplan.Observation
 	// ObservedSpec is the backup timing that is in effect.
-	ObservedSpec schedule.ObservedSpec
+	ObservedSpec timetable.ObservedSpec
 	source
 	// Backups are the EtcdBackups that the schedule has created, by name.
 	Backups map[string]*v1alpha1.EtcdBackup
@@ -46,29 +46,29 @@ type ScheduleResult struct {
 	Checked v1alpha1.EtcdBackupScheduleStatus
 	// clusterBackups are the schedule's backups and the verified manual backups in its store, without those of an
 	// earlier cluster with the same name.
-	clusterBackups []series.Backup
-	healthSource   series.Source
+	clusterBackups []scheduleplan.Backup
+	healthSource   scheduleplan.Source
 }
 
 // ApplyDecision updates the result in place to the state after d was performed.
-func (s *ScheduleResult) ApplyDecision(d series.Decision, now time.Time) {
+func (s *ScheduleResult) ApplyDecision(d scheduleplan.Decision, now time.Time) {
 	previousCount := len(s.Observation.Backups)
 	s.Observation = s.Observation.AfterAction(d, now)
 	s.clusterBackups = append(s.clusterBackups, s.Observation.Backups[previousCount:]...)
 }
 
 // Health returns the health of the schedule's backups, given its current decision.
-func (s *ScheduleResult) Health(d series.Decision, now time.Time) series.Health {
+func (s *ScheduleResult) Health(d scheduleplan.Decision, now time.Time) scheduleplan.Health {
 	healthSource, c := s.healthSource, s.Observation.Cluster
 	healthSource.NextRun, healthSource.DrillFailure = d.NextRun, "" // A schedule reports drills in a separate condition.
 	healthSource.Blocker = ""
-	if series.BlocksBackups(d.Reason) {
+	if scheduleplan.BlocksBackups(d.Reason) {
 		healthSource.Blocker = d.Message
 	}
 	if !c.Found {
 		healthSource.IdleCause = "has no cluster to back up"
 	}
-	return series.HealthOf(s.clusterBackups, []series.Source{healthSource}, c, now)
+	return scheduleplan.HealthOf(s.clusterBackups, []scheduleplan.Source{healthSource}, c, now)
 }
 
 // ObserveSchedule observes one EtcdBackupSchedule, its cluster, its backups and its store check. An error means that
@@ -92,9 +92,9 @@ func (o Observer) ObserveSchedule(ctx context.Context, s *v1alpha1.EtcdBackupSch
 	obs := &res.Observation
 	slots, parseError := parseBackupSlots(s)
 	res.ObservedSpec = currentObservedSpec(s, slots, o.Now())
-	*obs = series.Observation{
+	*obs = scheduleplan.Observation{
 		Deleting: s.DeletionTimestamp != nil, SpecError: parseError, Schedule: scheduleSpec(s, slots), Policy: retentionPolicy(s, slots),
-		Cluster: series.Cluster{
+		Cluster: scheduleplan.Cluster{
 			Name: c.Name, Found: c.Found, Formed: c.Formed, Hibernated: c.Hibernated, Fenced: c.Fenced,
 			Restored: cluster != nil && cluster.Status.Record.Restore != nil,
 		},
@@ -155,18 +155,18 @@ func (o Observer) observeScheduleStore(
 	res.BackupInputs = inputs
 	if last := s.Status.Record.LastBackupInputs; last.Store != "" {
 		obs.ScopeChanged = last.Store != inputs.Store || isFork && last.Timeline != inputs.Timeline ||
-			last != inputs && series.HasLastFailed(res.clusterBackups) // Corrected credentials may cure the failure.
+			last != inputs && scheduleplan.HasLastFailed(res.clusterBackups) // Corrected credentials may cure the failure.
 	} else { // A schedule that is applied after a disaster has no record of the former timeline.
 		obs.ScopeChanged = isFork && len(res.clusterBackups) == 0
 	}
 	return nil, nil
 }
 
-func toSeriesProblem(p *state.Problem) *series.Problem {
+func toSeriesProblem(p *state.Problem) *scheduleplan.Problem {
 	if p == nil {
 		return nil
 	}
-	return &series.Problem{Reason: p.Reason, Message: p.Message}
+	return &scheduleplan.Problem{Reason: p.Reason, Message: p.Message}
 }
 
 // getCluster returns the named EtcdCluster, or nil if it does not exist.
@@ -180,8 +180,8 @@ func (o Observer) getCluster(ctx context.Context, namespace, name string) (*v1al
 
 // parseBackupSlots parses the cron expression and time zone of a schedule. If they are invalid, it returns nil and the
 // error text.
-func parseBackupSlots(s *v1alpha1.EtcdBackupSchedule) (slots *schedule.Cron, parseError string) {
-	slots, err := schedule.Parse(s.Spec.Schedule, s.Spec.TimeZone)
+func parseBackupSlots(s *v1alpha1.EtcdBackupSchedule) (slots *timetable.Cron, parseError string) {
+	slots, err := timetable.Parse(s.Spec.Schedule, s.Spec.TimeZone)
 	if err != nil {
 		return nil, err.Error()
 	}
@@ -190,24 +190,24 @@ func parseBackupSlots(s *v1alpha1.EtcdBackupSchedule) (slots *schedule.Cron, par
 
 // currentObservedSpec returns the backup timing that is in effect. An invalid schedule is recorded too, so that its
 // correction applies only from the time of the correction.
-func currentObservedSpec(s *v1alpha1.EtcdBackupSchedule, slots *schedule.Cron, now time.Time) schedule.ObservedSpec {
+func currentObservedSpec(s *v1alpha1.EtcdBackupSchedule, slots *timetable.Cron, now time.Time) timetable.ObservedSpec {
 	recorded := observedSpecFromStatus(ptr.Deref(s.Status.Record.ObservedSchedule, v1alpha1.ObservedSchedule{}))
 	if slots == nil {
-		return schedule.ObservedSpec{Slots: s.Spec.Schedule + " " + s.Spec.TimeZone, Suspended: s.Spec.Suspend, Since: recorded.Since}
+		return timetable.ObservedSpec{Slots: s.Spec.Schedule + " " + s.Spec.TimeZone, Suspended: s.Spec.Suspend, Since: recorded.Since}
 	}
 	return recorded.Update(slots, s.Spec.Suspend, now.Truncate(time.Second))
 }
 
-func observedSpecFromStatus(t v1alpha1.ObservedSchedule) schedule.ObservedSpec {
-	spec := schedule.ObservedSpec{Slots: t.Slots, Suspended: t.Suspended}
+func observedSpecFromStatus(t v1alpha1.ObservedSchedule) timetable.ObservedSpec {
+	spec := timetable.ObservedSpec{Slots: t.Slots, Suspended: t.Suspended}
 	if t.Since != nil {
 		spec.Since = t.Since.Time
 	}
 	return spec
 }
 
-func scheduleSpec(s *v1alpha1.EtcdBackupSchedule, slots *schedule.Cron) schedule.Spec {
-	spec := schedule.Spec{
+func scheduleSpec(s *v1alpha1.EtcdBackupSchedule, slots *timetable.Cron) timetable.Spec {
+	spec := timetable.Spec{
 		Schedule: s.Name, UID: string(s.UID), Suspended: s.Spec.Suspend, Immediate: s.Spec.Immediate,
 		Jitter: durationOrDefault(s.Spec.Jitter, 0), StartingDeadline: durationOrDefault(s.Spec.StartingDeadline, 0),
 	}
@@ -217,7 +217,7 @@ func scheduleSpec(s *v1alpha1.EtcdBackupSchedule, slots *schedule.Cron) schedule
 	return spec
 }
 
-func retentionPolicy(s *v1alpha1.EtcdBackupSchedule, slots *schedule.Cron) retention.Policy {
+func retentionPolicy(s *v1alpha1.EtcdBackupSchedule, slots *timetable.Cron) retention.Policy {
 	if slots == nil {
 		return retention.Policy{}
 	}
@@ -229,8 +229,8 @@ func durationOrDefault(d *v1alpha1.Duration, defaultValue time.Duration) time.Du
 }
 
 // summarizeBackup returns the facts about a backup that scheduling, retention and backup health need.
-func summarizeBackup(b *v1alpha1.EtcdBackup, now time.Time) series.Backup {
-	summary := series.Backup{RetainData: b.Spec.WhenExpired != v1alpha1.ExpiryDelete, Store: b.Status.StoreURL}
+func summarizeBackup(b *v1alpha1.EtcdBackup, now time.Time) scheduleplan.Backup {
+	summary := scheduleplan.Backup{RetainData: b.Spec.WhenExpired != v1alpha1.ExpiryDelete, Store: b.Status.StoreURL}
 	summary.Name, summary.Created, summary.State = b.Name, b.CreationTimestamp.Time, retention.Running
 	if t := b.Status.StartTime; t != nil {
 		summary.Created = t.Time
@@ -289,9 +289,11 @@ func isBackupOfCluster(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) bool {
 }
 
 // summarizeSchedule returns the facts about a schedule that backup health depends on. c and store may be nil.
-func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, store *v1alpha1.EtcdBackupStore) series.Source {
+func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, store *v1alpha1.EtcdBackupStore) scheduleplan.Source {
 	slots, parseError := parseBackupSlots(s)
-	summary := series.Source{Name: s.Name, EffectiveSince: s.CreationTimestamp.Time, Store: storeref.URL(store), ChecksRecovery: resource.ChecksRecovery(s, c)}
+	summary := scheduleplan.Source{
+		Name: s.Name, EffectiveSince: s.CreationTimestamp.Time, Store: storeref.URL(store), ChecksRecovery: resource.ChecksRecovery(s, c),
+	}
 	if store != nil {
 		summary.StoreName = store.Name
 	}
@@ -321,14 +323,14 @@ func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, 
 		summary.IdleCause = "is suspended"
 	default:
 		summary.Slots = slots
-		summary.Offset = schedule.Offset(string(s.UID), scheduleSpec(s, slots).Jitter)
+		summary.Offset = timetable.Offset(string(s.UID), scheduleSpec(s, slots).Jitter)
 	}
 	return summary
 }
 
 // ScheduleBlocker returns the message with which a schedule reports that it cannot make backups, or "".
 func ScheduleBlocker(s *v1alpha1.EtcdBackupSchedule) string {
-	if c := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionScheduled); c != nil && series.BlocksBackups(reason.Reason(c.Reason)) {
+	if c := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionScheduled); c != nil && scheduleplan.BlocksBackups(reason.Reason(c.Reason)) {
 		return c.Message
 	}
 	return ""

@@ -9,8 +9,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/storeref"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -22,7 +22,7 @@ func (o Observer) listScheduleBackups(ctx context.Context, s *v1alpha1.EtcdBacku
 	if err := o.Cached.List(ctx, ofSource, client.InNamespace(s.Namespace), objectcache.OfSource(s.Spec.SourceName())); err != nil {
 		return nil, fmt.Errorf("list EtcdBackups: %w", err)
 	}
-	byName := objectcache.NamedLike(schedule.Name(s.Name, o.Now()))
+	byName := objectcache.NamedLike(timetable.Name(s.Name, o.Now()))
 	if err := o.CacheReader().List(ctx, named, client.InNamespace(s.Namespace), byName, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list EtcdBackups: %w", err)
 	}
@@ -63,12 +63,12 @@ func (o Observer) addScheduleBackups(ctx context.Context, s *v1alpha1.EtcdBackup
 // addSlot records the slot in the name of a backup as started or as taken, and reports whether the schedule has made or inherited the backup.
 // Name and label prove nothing, because the author of an EtcdBackup chooses them. An inherited backup displaces none until it is adopted.
 func (s *ScheduleResult) addSlot(owner *v1alpha1.EtcdBackupSchedule, b *v1alpha1.EtcdBackup, inherited bool) bool {
-	slot, hasSlotName := schedule.SlotOf(owner.Name, b.Name)
+	slot, hasSlotName := timetable.SlotOf(owner.Name, b.Name)
 	if !hasSlotName {
 		return false
 	}
 	// The schedule creates a backup and then marks it. If it was interrupted in between, the slot is still due, and it marks the backup then.
-	unmarked := b.Status.ScheduleName == "" && resource.IsAsScheduled(owner, s.Store, b) && slot.Sub(b.CreationTimestamp.Time) <= series.MaxNameLead
+	unmarked := b.Status.ScheduleName == "" && resource.IsAsScheduled(owner, s.Store, b) && slot.Sub(b.CreationTimestamp.Time) <= scheduleplan.MaxNameLead
 	switch obs := &s.Observation; {
 	case b.Spec.SourceName() != owner.Spec.SourceName():
 		obs.TakenSlots = append(obs.TakenSlots, slot)

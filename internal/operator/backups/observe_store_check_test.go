@@ -6,7 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 )
 
 // TestStoreCheckNeedsCredentials verifies that naming an unrelated Secret does not start the store check. Without
@@ -24,7 +24,7 @@ func TestStoreCheckNeedsCredentials(t *testing.T) {
 		s.Spec.ClusterName, s.Spec.Schedule = "demo", "0 0 1 6 *"
 		res, err := newTestObserver(newCluster(setFormed), newStore("s3://bucket", "any"), newSecret("any", c.keys...)).ObserveSchedule(t.Context(), s)
 		must(t, err)
-		if started := series.Next(res.Observation, now).Action == series.CheckStore; started != c.wantStart {
+		if started := scheduleplan.Next(res.Observation, now).Action == scheduleplan.CheckStore; started != c.wantStart {
 			t.Errorf("%s: the Job starts: %v, want %v", name, started, c.wantStart)
 		}
 	}

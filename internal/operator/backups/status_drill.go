@@ -8,17 +8,17 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/bounds"
-	"github.com/quorate/quorate/internal/operator/backups/drill"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/drillplan"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
 // DrillView is the input for the drill fields of a schedule's status.
 type DrillView struct {
-	Observation  drill.Observation
-	ObservedSpec schedule.ObservedSpec
-	Decision     drill.Decision
+	Observation  drillplan.Observation
+	ObservedSpec timetable.ObservedSpec
+	Decision     drillplan.Decision
 	// Performed is the decision that this reconcile has performed. Its Action is None if there was none.
-	Performed drill.Decision
+	Performed drillplan.Decision
 }
 
 // maxDrillMessageLength is the API server's limit for status.lastDrill.message.
@@ -39,7 +39,7 @@ func (v DrillView) setDrillFields(out *v1alpha1.EtcdBackupScheduleStatus, now me
 	case o.ActiveRun != nil && o.Enabled:
 		out.Drill = newDrillRun(*o.ActiveRun)
 	}
-	if v.Performed.Action != drill.Record {
+	if v.Performed.Action != drillplan.Record {
 		return
 	}
 	outcome := v.Performed.Outcome
@@ -50,13 +50,13 @@ func (v DrillView) setDrillFields(out *v1alpha1.EtcdBackupScheduleStatus, now me
 	}
 }
 
-func newDrillRun(b drill.Run) *v1alpha1.BackupDrillRun {
+func newDrillRun(b drillplan.Run) *v1alpha1.BackupDrillRun {
 	return &v1alpha1.BackupDrillRun{Name: b.Name, Backup: b.Backup, StartTime: metav1.NewTime(b.Started)}
 }
 
 // drillSucceededCondition reports the result of the last drill or, before the first drill, the current decision. It
 // appends a warning that needs the user's attention.
-func drillSucceededCondition(last *v1alpha1.BackupDrillEnd, d drill.Decision) metav1.Condition {
+func drillSucceededCondition(last *v1alpha1.BackupDrillEnd, d drillplan.Decision) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionDrillSucceeded, Status: metav1.ConditionUnknown, Reason: string(d.Reason), Message: d.Message}
 	if last == nil {
 		return c
@@ -74,7 +74,7 @@ func drillSucceededCondition(last *v1alpha1.BackupDrillEnd, d drill.Decision) me
 	default:
 		c.Reason = string(reason.DrillFailed)
 	}
-	if d.Warn && d.Action == drill.None {
+	if d.Warn && d.Action == drillplan.None {
 		c.Message += " " + d.Message
 	}
 	return c

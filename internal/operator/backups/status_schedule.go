@@ -9,26 +9,26 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backups/archiving"
-	"github.com/quorate/quorate/internal/operator/backups/drill"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/archiveplan"
+	"github.com/quorate/quorate/internal/operator/backups/drillplan"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/status"
 )
 
 // ScheduleView is the input for the status of an EtcdBackupSchedule.
 type ScheduleView struct {
-	Observation  series.Observation
-	Health       series.Health
-	ObservedSpec schedule.ObservedSpec
-	Decision     series.Decision
+	Observation  scheduleplan.Observation
+	Health       scheduleplan.Health
+	ObservedSpec timetable.ObservedSpec
+	Decision     scheduleplan.Decision
 	// Performed is the decision that this reconcile has performed. Its Action is None if there was none.
-	Performed series.Decision
+	Performed scheduleplan.Decision
 	// Backups are the EtcdBackups that the schedule has created, by name.
 	Backups  map[string]*v1alpha1.EtcdBackup
 	Operator string
 	Drill    DrillView
-	Archive  archiving.Decision
+	Archive  archiveplan.Decision
 	// Checked has the results of the store check that Performed records.
 	Checked v1alpha1.EtcdBackupScheduleStatus
 	// BackupInputs are those of a backup that would start now. They are empty while none can start.
@@ -49,13 +49,13 @@ func ForSchedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time
 	slices.Sort(out.Active)
 	out.Active = out.Active[:min(len(out.Active), maxActiveBackups)]
 	v.syncLastBackup(s, &out)
-	if v.Performed.Action == series.Make {
+	if v.Performed.Action == scheduleplan.Make {
 		out.LastScheduleTime, out.LastBackup = timeOrNil(v.Performed.Slot), v.Performed.Backup
 	}
-	if v.Performed.Action == series.Make || out.Record.LastBackupInputs.Store == "" && !v.Observation.ScopeChanged {
+	if v.Performed.Action == scheduleplan.Make || out.Record.LastBackupInputs.Store == "" && !v.Observation.ScopeChanged {
 		out.Record.LastBackupInputs = v.BackupInputs
 	}
-	if v.Performed.Action == series.Record {
+	if v.Performed.Action == scheduleplan.Record {
 		out.LastStoreCheckTime = timeOrNil(v.Observation.StoreCheck.StartedAt)
 		out.Record.LastStoreCheckScope, out.StoredLineages = v.Checked.Record.LastStoreCheckScope, v.Checked.StoredLineages
 		out.Recovery, out.UnreadableBackups = v.Checked.Recovery, v.Checked.UnreadableBackups
@@ -101,11 +101,11 @@ func (v ScheduleView) scheduledCondition(conds []metav1.Condition) metav1.Condit
 			return c
 		}
 	}
-	if archive := v.Archive.Condition; archiving.IsFault(archive) {
+	if archive := v.Archive.Condition; archiveplan.IsFault(archive) {
 		c.Reason, c.Message = archive.Reason, archive.Message+" "+d.Message
 		return c
 	}
-	if next := v.Drill.Decision; next.Warn && next.Action == drill.None {
+	if next := v.Drill.Decision; next.Warn && next.Action == drillplan.None {
 		c.Reason, c.Message = string(next.Reason), next.Message+" "+d.Message
 		return c
 	}
@@ -125,7 +125,7 @@ func (v ScheduleView) kstatusType(conds []metav1.Condition, now metav1.Time) str
 		return v1alpha1.ConditionReconciling
 	case d.Reason == reason.ClusterNotFound, d.Reason == reason.StoreNotFound:
 		return status.StalledAfterGracePeriod(conds, v1alpha1.ConditionScheduled, now)
-	case v.Health.State == series.HealthOverdue && len(v.Observation.RunningBackups()) > 0: // The schedule catches up, as after a hibernation.
+	case v.Health.State == scheduleplan.HealthOverdue && len(v.Observation.RunningBackups()) > 0: // The schedule catches up, as after a hibernation.
 		return status.StalledAfterGracePeriod(conds, v1alpha1.ConditionHealthy, now)
 	default:
 		return v1alpha1.ConditionStalled
@@ -140,7 +140,7 @@ func (v ScheduleView) syncLastBackup(s *v1alpha1.EtcdBackupSchedule, out *v1alph
 		out.LastScheduleTime, out.LastBackup = nil, ""
 	}
 	for _, b := range v.Backups {
-		slot, ok := schedule.SlotOf(s.Name, b.Name)
+		slot, ok := timetable.SlotOf(s.Name, b.Name)
 		if !ok || b.Status.ScheduleName == "" || b.CreationTimestamp.Before(&s.CreationTimestamp) || v.Observation.IsOutdated(b.Name) {
 			continue
 		}

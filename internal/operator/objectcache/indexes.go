@@ -17,7 +17,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/storeref"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -64,7 +64,7 @@ type Hint struct{ index, value string }
 func (Hint) ApplyToList(*client.ListOptions) {}
 
 // NamedLike narrows a list to the EtcdBackups or EtcdClusters whose names differ from name only in their slot.
-func NamedLike(name string) Hint { return Hint{indexSlotPrefix, schedule.PrefixOf(name)} }
+func NamedLike(name string) Hint { return Hint{indexSlotPrefix, timetable.PrefixOf(name)} }
 
 // Mislabelled narrows a list to the PVCs that lack the labels of the cluster in their name.
 func Mislabelled() Hint { return Hint{indexMislabelled, "true"} }
@@ -107,12 +107,12 @@ var Indexes = []Index{
 	byLabel(&discoveryv1.EndpointSlice{}, discoveryv1.LabelServiceName),
 
 	byLabel(&v1alpha1.EtcdCluster{}, v1alpha1.LabelDrill),
-	byValue(&v1alpha1.EtcdCluster{}, indexSlotPrefix, func(c *v1alpha1.EtcdCluster) string { return schedule.PrefixOf(c.Name) }),
+	byValue(&v1alpha1.EtcdCluster{}, indexSlotPrefix, func(c *v1alpha1.EtcdCluster) string { return timetable.PrefixOf(c.Name) }),
 	byPredicate(&v1alpha1.EtcdCluster{}, fieldClusterID, "", func(c *v1alpha1.EtcdCluster) bool { return c.Status.ClusterID == "" }),
 
 	byValue(&v1alpha1.EtcdBackup{}, fieldClusterName, func(b *v1alpha1.EtcdBackup) string { return b.Spec.ClusterName }),
 	byValue(&v1alpha1.EtcdBackup{}, fieldExternal, func(b *v1alpha1.EtcdBackup) string { return secretNameOf(b.Spec.External) }),
-	byValue(&v1alpha1.EtcdBackup{}, indexSlotPrefix, func(b *v1alpha1.EtcdBackup) string { return schedule.PrefixOf(b.Name) }),
+	byValue(&v1alpha1.EtcdBackup{}, indexSlotPrefix, func(b *v1alpha1.EtcdBackup) string { return timetable.PrefixOf(b.Name) }),
 
 	byValue(&v1alpha1.EtcdBackupSchedule{}, fieldClusterName, func(s *v1alpha1.EtcdBackupSchedule) string { return s.Spec.ClusterName }),
 	byValue(&v1alpha1.EtcdBackupSchedule{}, fieldExternal, func(s *v1alpha1.EtcdBackupSchedule) string { return secretNameOf(s.Spec.External) }),

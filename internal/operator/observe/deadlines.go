@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
 // NextDeadline returns when time alone next changes the observation of a steady cluster, or zero for never. That
@@ -12,7 +12,7 @@ import (
 func (o *Observer) NextDeadline(c *v1alpha1.EtcdCluster, res *Result) time.Time {
 	next := earliest(res.NextCheck, res.NextPVCExpiry, res.Backups.OverdueAt, o.Secrets.nextExpiry(SecretsOf(c)))
 	if spec := c.Spec.Maintenance.Defragmentation; !spec.Disabled && !res.Desired.Defragmentation.AllowedNow {
-		if slots, err := schedule.Parse(spec.Schedule, spec.TimeZone); err == nil {
+		if slots, err := timetable.Parse(spec.Schedule, spec.TimeZone); err == nil {
 			next = earliest(next, slots.Next(o.Now()))
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -39,7 +39,7 @@ func desiredDefragmentation(c *v1alpha1.EtcdCluster, now time.Time) state.Defrag
 	if spec.Disabled || spec.Schedule == "" {
 		return d
 	}
-	slots, err := schedule.Parse(spec.Schedule, spec.TimeZone)
+	slots, err := timetable.Parse(spec.Schedule, spec.TimeZone)
 	if err != nil {
 		d.AllowedNow, d.ScheduleError = false, err.Error()
 		return d

@@ -4,36 +4,36 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/reason"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 )
 
 // BackupHealthCondition converts the health of backups into a condition of the given type.
-func BackupHealthCondition(conditionType string, h series.Health) metav1.Condition {
+func BackupHealthCondition(conditionType string, h scheduleplan.Health) metav1.Condition {
 	c := metav1.Condition{Type: conditionType, Message: h.Message}
 	switch h.State {
-	case series.HealthRecent:
+	case scheduleplan.HealthRecent:
 		c.Status, c.Reason = metav1.ConditionTrue, string(reason.BackupRecent)
-	case series.HealthFailed:
+	case scheduleplan.HealthFailed:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.BackupFailed)
-	case series.HealthBlocked:
+	case scheduleplan.HealthBlocked:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.BackupBlocked)
-	case series.HealthMissing:
+	case scheduleplan.HealthMissing:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.BackupMissing)
-	case series.HealthDrillFailed:
+	case scheduleplan.HealthDrillFailed:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.DrillFailed)
-	case series.HealthFormerBackups:
+	case scheduleplan.HealthFormerBackups:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.FormerBackupsFound)
-	case series.HealthDescendant:
+	case scheduleplan.HealthDescendant:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.DescendantFound)
-	case series.HealthRecoveryBroken:
+	case scheduleplan.HealthRecoveryBroken:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.RecoveryBroken)
-	case series.HealthCheckingRecovery:
+	case scheduleplan.HealthCheckingRecovery:
 		c.Status, c.Reason = metav1.ConditionUnknown, string(reason.CheckingRecovery)
-	case series.HealthArchiveStarting:
+	case scheduleplan.HealthArchiveStarting:
 		c.Status, c.Reason = metav1.ConditionUnknown, string(reason.ArchiveStarting)
-	case series.HealthArchiveBroken:
+	case scheduleplan.HealthArchiveBroken:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.ArchiveBroken)
-	case series.HealthOverdue:
+	case scheduleplan.HealthOverdue:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.BackupOverdue)
 	default:
 		c.Status, c.Reason = metav1.ConditionUnknown, string(reason.NoBackup)

@@ -12,9 +12,9 @@ import (
 	"github.com/quorate/quorate/internal/backup/retention"
 	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
-	"github.com/quorate/quorate/internal/operator/backups/drill"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/drillplan"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/status"
 )
@@ -58,7 +58,7 @@ func TestBackupHealthInTools(t *testing.T) {
 
 func TestScheduleHealthInTools(t *testing.T) {
 	type view = backups.ScheduleView
-	slots, err := schedule.Parse("0 3 * * *", "")
+	slots, err := timetable.Parse("0 3 * * *", "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -66,20 +66,20 @@ func TestScheduleHealthInTools(t *testing.T) {
 		return func(v *view) {
 			created := firstObserved.AddDate(0, 0, -days)
 			v.Observation.Created = created
-			v.Observation.Backups = []series.Backup{{Backup: retention.Backup{Name: "a", Created: created, State: s, Verified: retention.Hash}}}
+			v.Observation.Backups = []scheduleplan.Backup{{Backup: retention.Backup{Name: "a", Created: created, State: s, Verified: retention.Hash}}}
 		}
 	}
-	withDrill := func(result drill.Result) func(*view) {
+	withDrill := func(result drillplan.Result) func(*view) {
 		return func(v *view) {
-			v.Drill.Observation.Enabled, v.Drill.Performed = true, drill.Decision{Action: drill.Record, Outcome: drill.Outcome{Result: result}}
+			v.Drill.Observation.Enabled, v.Drill.Performed = true, drillplan.Decision{Action: drillplan.Record, Outcome: drillplan.Outcome{Result: result}}
 		}
 	}
 	withBadDrill := func(v *view) {
-		v.Drill.Observation = drill.Observation{Enabled: true, SpecError: "drill.schedule"}
-		v.Drill.Decision = drill.Next(v.Drill.Observation, firstObserved.Time)
+		v.Drill.Observation = drillplan.Observation{Enabled: true, SpecError: "drill.schedule"}
+		v.Drill.Decision = drillplan.Next(v.Drill.Observation, firstObserved.Time)
 	}
 	withoutSecret := func(v *view) {
-		v.Observation.TemplateProblem = &series.Problem{Reason: reason.SecretInvalid}
+		v.Observation.TemplateProblem = &scheduleplan.Problem{Reason: reason.SecretInvalid}
 	}
 	for name, c := range map[string]struct {
 		change       func(*view)
@@ -92,8 +92,8 @@ func TestScheduleHealthInTools(t *testing.T) {
 		"backup missing":  {withBackup(retention.Missing, 0), "BackupMissing", degraded, degraded},
 		"overdue":         {withBackup(retention.Complete, 3), "BackupOverdue", degraded, degraded},
 		"catching up":     {withBackup(retention.Running, 3), "BackupOverdue", progressing, degraded},
-		"drill succeeded": {withDrill(drill.Equal), "Scheduled", healthy, healthy},
-		"drill failed":    {withDrill(drill.Failed), "DrillFailed", degraded, degraded},
+		"drill succeeded": {withDrill(drillplan.Equal), "Scheduled", healthy, healthy},
+		"drill failed":    {withDrill(drillplan.Failed), "DrillFailed", degraded, degraded},
 		"invalid drill":   {withBadDrill, "BadDrill", degraded, degraded},
 		"no Secret":       {withoutSecret, "SecretInvalid", degraded, degraded},
 		"invalid spec":    {func(v *view) { v.Observation.SpecError = "timeZone" }, "BadSchedule", degraded, degraded},
@@ -101,15 +101,15 @@ func TestScheduleHealthInTools(t *testing.T) {
 		"no cluster":      {func(v *view) { v.Observation.Cluster.Found = false }, "ClusterNotFound", progressing, degraded},
 		"cluster forms":   {func(v *view) { v.Observation.Cluster.Formed = false }, "ClusterNotReady", progressing, progressing},
 		"hibernated":      {func(v *view) { v.Observation.Cluster.Hibernated = true }, "ClusterNotReady", suspended, suspended},
-		"restore":         {func(v *view) { v.Observation.Cluster = series.Cluster{Found: true, Restored: true} }, "ClusterNotReady", suspended, suspended},
+		"restore":         {func(v *view) { v.Observation.Cluster = scheduleplan.Cluster{Found: true, Restored: true} }, "ClusterNotReady", suspended, suspended},
 	} {
-		v := view{Observation: series.Observation{
-			Cluster: series.Cluster{Found: true, Formed: true}, Created: firstObserved.Time, Schedule: schedule.Spec{Schedule: "nightly", Slots: slots},
+		v := view{Observation: scheduleplan.Observation{
+			Cluster: scheduleplan.Cluster{Found: true, Formed: true}, Created: firstObserved.Time, Schedule: timetable.Spec{Schedule: "nightly", Slots: slots},
 		}}
 		c.change(&v)
 		o := v.Observation
-		v.Decision = series.Next(o, firstObserved.Time)
-		v.Health = series.HealthOf(o.Backups, []series.Source{{Name: "nightly", Slots: slots, EffectiveSince: o.Created}}, o.Cluster, firstObserved.Time)
+		v.Decision = scheduleplan.Next(o, firstObserved.Time)
+		v.Health = scheduleplan.HealthOf(o.Backups, []scheduleplan.Source{{Name: "nightly", Slots: slots, EffectiveSince: o.Created}}, o.Cluster, firstObserved.Time)
 		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Generation: 1}}
 		s.Status = backups.ForSchedule(s, v, firstObserved)
 		status.WantHealth(t, name, s, c.first)

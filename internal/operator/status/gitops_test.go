@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -63,7 +63,7 @@ func TestClusterHealthInTools(t *testing.T) {
 		want    toolHealth
 	}{
 		"ready":                 {unchanged, plan.OutcomeSteady, "Ready", healthy},
-		"failed backup":         {func(v *View) { v.Backups.State = series.HealthFailed }, plan.OutcomeSteady, "Ready", healthy},
+		"failed backup":         {func(v *View) { v.Backups.State = scheduleplan.HealthFailed }, plan.OutcomeSteady, "Ready", healthy},
 		"forming":               {func(v *View) { v.Observation = state.Observation{} }, plan.OutcomeWait, reason.Forming, progressing},
 		"awaiting approval":     {outdated, plan.OutcomeBlocked, reason.AwaitingApproval, toolHealth{"Suspended", kstatus.FailedStatus}},
 		"hibernating":           {hibernated, plan.OutcomeWait, reason.Hibernating, progressing},

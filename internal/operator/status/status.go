@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -22,7 +22,7 @@ type View struct {
 	Observation state.Observation
 	Decision    plan.Decision
 	// Backups is the health of the cluster's backups.
-	Backups series.Health
+	Backups scheduleplan.Health
 	// OldNamesProblem is the message of the condition OldNamesBroken, or empty.
 	OldNamesProblem string
 	// Failure is the error of the decision's action. It is zero if the action did not fail.

@@ -1,4 +1,4 @@
-package archiving
+package archiveplan
 
 import (
 	"cmp"
@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 )
 
 // minBaseInterval limits the extra backups for gaps. It doubles with each failed base, at most maxDoublings times.
@@ -53,7 +53,7 @@ func (o Observation) isBaseLost(period string) bool {
 }
 
 func (o Observation) hasBase(period string, completedSince time.Time) bool {
-	return slices.ContainsFunc(o.Series.Backups, func(b series.Backup) bool {
+	return slices.ContainsFunc(o.SchedulePlan.Backups, func(b scheduleplan.Backup) bool {
 		return b.Period == period && b.IsVerified() && b.DeletingSince.IsZero() && b.Revision >= o.Report.CompleteAfter &&
 			!b.Created.Before(o.DrillFailedAt) && !b.Completed.Before(completedSince)
 	})
@@ -73,7 +73,7 @@ func (o Observation) planBase(d *Decision, now time.Time) {
 	}
 	d.Backups.BaseDue = !now.Before(due)
 	// The cache may not have a base that was just created.
-	isOnItsWay := d.Backups.BaseDue || len(o.Series.RunningBackups()) > 0 || s.BaseAttempts > 0 && now.Sub(s.LastBaseTime.Time) < faultPollInterval
+	isOnItsWay := d.Backups.BaseDue || len(o.SchedulePlan.RunningBackups()) > 0 || s.BaseAttempts > 0 && now.Sub(s.LastBaseTime.Time) < faultPollInterval
 	next := "A new backup is being made."
 	if !isOnItsWay {
 		next = fmt.Sprintf("A new backup begins at %s at the latest.", due.UTC().Format(time.RFC3339))

@@ -1,4 +1,4 @@
-package archiving
+package archiveplan
 
 import (
 	"time"
@@ -7,7 +7,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 )
 
 // Action is a change to the archiver's Job.
@@ -31,8 +31,8 @@ type Decision struct {
 	// Condition is zero if the schedule has no spec.archive. It changes only when the state does.
 	Condition metav1.Condition
 	Status    v1alpha1.ArchiveStatus
-	// Backups is an input of series.Next.
-	Backups series.ArchiveNeeds
+	// Backups is an input of scheduleplan.Next.
+	Backups scheduleplan.ArchiveNeeds
 	// StoredUntil is the end of the archive, or the time since which that is unknown. It is zero if no archiver should run.
 	StoredUntil time.Time
 	// RequeueAfter is the longest time until the next observation. Zero means that only a change needs one.

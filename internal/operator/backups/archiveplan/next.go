@@ -1,4 +1,4 @@
-package archiving
+package archiveplan
 
 import (
 	"cmp"
@@ -59,11 +59,11 @@ func Next(o Observation, now time.Time) (d Decision) {
 // findPause returns the condition for a schedule that is not meant to archive now, or else zero.
 func (o Observation) findPause() metav1.Condition {
 	why, message := reason.ArchivePaused, ""
-	switch c := o.Series.Cluster; {
+	switch c := o.SchedulePlan.Cluster; {
 	case o.OlderSchedule != "":
 		why = reason.OtherScheduleArchives
 		message = fmt.Sprintf("Only the oldest schedule with spec.archive archives, which is %q. Remove spec.archive from one of them.", o.OlderSchedule)
-	case o.Series.Schedule.Suspended:
+	case o.SchedulePlan.Schedule.Suspended:
 		message = "spec.suspend is true, so no write is archived. Set it to false to continue."
 	case !c.Found:
 		message = fmt.Sprintf("There is no EtcdCluster %q in this namespace, so there is nothing to archive.", c.Name)
@@ -83,11 +83,11 @@ func (o Observation) findPause() metav1.Condition {
 // identity that it may no longer use.
 func (o Observation) findBlocker() metav1.Condition {
 	var cause string
-	switch problem := cmp.Or(o.Series.StoreProblem, o.Series.TemplateProblem); {
+	switch problem := cmp.Or(o.SchedulePlan.StoreProblem, o.SchedulePlan.TemplateProblem); {
 	case o.Rewound:
 		cause = "The cluster went back in time, so its writes would contradict the archive: see its condition Ready"
-	case o.Series.SpecError != "":
-		cause = "spec." + o.Series.SpecError
+	case o.SchedulePlan.SpecError != "":
+		cause = "spec." + o.SchedulePlan.SpecError
 	case problem != nil:
 		cause = problem.Message
 	case o.ExclusivePVC != "":
@@ -101,7 +101,7 @@ func (o Observation) findBlocker() metav1.Condition {
 // protectPredecessor returns the condition for a cluster that may have started empty by mistake, or else zero. Its segments
 // and their base would compete with the backups of its predecessor. spec.immediate asks for such a backup anyway.
 func (o Observation) protectPredecessor() metav1.Condition {
-	switch s := o.Series; {
+	switch s := o.SchedulePlan; {
 	case !o.StartedEmpty, o.Status.Scope == o.Scope, s.Schedule.Immediate && len(s.StartedSlots) == 0:
 	case s.StoreCheck.LastFailed:
 		return newCondition(metav1.ConditionFalse, reason.ArchiveBlocked,
@@ -154,16 +154,16 @@ func (o Observation) explainSilence() string {
 	case j.CreateError != "":
 		return fmt.Sprintf("The archiver's Job cannot be created: %s. Fix that; Quorate tries again.", j.CreateError)
 	case !o.HasCertificate || !o.HasTimeline:
-		return fmt.Sprintf("The archiver lacks its certificate or the cluster's timeline. See the conditions of EtcdCluster %q.", o.Series.Cluster.Name)
+		return fmt.Sprintf("The archiver lacks its certificate or the cluster's timeline. See the conditions of EtcdCluster %q.", o.SchedulePlan.Cluster.Name)
 	case j.Problem != "":
 		return fmt.Sprintf("The pod of Job %q does not run: %s.", j.Name, j.Problem)
 	case j.Outdated || j.Created.IsZero():
 		return "The archiver is being restarted."
 	case !o.AgentsAnswer:
-		return fmt.Sprintf("No member answers, so the state of the archiver is unknown. See the conditions of EtcdCluster %q.", o.Series.Cluster.Name)
+		return fmt.Sprintf("No member answers, so the state of the archiver is unknown. See the conditions of EtcdCluster %q.", o.SchedulePlan.Cluster.Name)
 	}
 	return fmt.Sprintf("The archiver does not report to any member. See `kubectl logs job/%s`. "+
-		"If the members refuse it, their agent is too old: run `kubectl quorate restart %s`.", o.Job.Name, o.Series.Cluster.Name)
+		"If the members refuse it, their agent is too old: run `kubectl quorate restart %s`.", o.Job.Name, o.SchedulePlan.Cluster.Name)
 }
 
 // awaitArchiver reports a fault once it has lasted. Until then, the condition stays as it is, unless it is true and the archiver is new.

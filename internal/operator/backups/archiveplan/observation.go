@@ -1,4 +1,4 @@
-package archiving
+package archiveplan
 
 import (
 	"time"
@@ -7,14 +7,14 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 )
 
 // Observation is the observed state of a schedule's archive.
 type Observation struct {
 	// Enabled is true if the schedule has spec.archive. Otherwise only Job is set.
-	Enabled bool
-	Series  series.Observation
+	Enabled      bool
+	SchedulePlan scheduleplan.Observation
 	// OlderSchedule names the schedule that archives the cluster instead, or is empty.
 	OlderSchedule string
 	// HasTimeline is true if the status of the cluster has its timeline, and Rewound if it has a rewind.

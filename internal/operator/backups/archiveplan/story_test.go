@@ -1,4 +1,4 @@
-package archiving
+package archiveplan
 
 import (
 	"fmt"
@@ -11,13 +11,13 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/retention"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
-	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
 // TestStories runs testdata/*.txt; -rewrite updates the expected output. `new` begins with a schedule that has no archiver yet, and
 // `archived` with one that works. `after DURATION` continues. Each command applies its lines (see story.apply), decides once with
-// packages archiving and series, and performs the actions. Only the status is carried to the next decision, as after a restart.
+// packages archiveplan and scheduleplan, and performs the actions. Only the status is carried to the next decision, as after a restart.
 func TestStories(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		var s *story
@@ -51,15 +51,15 @@ type story struct {
 }
 
 func newStory(t *testing.T) *story {
-	slots, err := schedule.Parse("0 3 * * *", "")
+	slots, err := timetable.Parse("0 3 * * *", "")
 	if err != nil {
 		t.Fatal(err)
 	}
 	now := time.Date(2026, 11, 28, 10, 0, 10, 0, time.UTC)
 	return &story{t: t, now: now, Observation: Observation{
 		Enabled: true, HasTimeline: true, HasCertificate: true, AgentsAnswer: true, Scope: "a", EtcdVersion: "3.6", Job: Job{Name: "nightly-archive"},
-		Series: series.Observation{
-			Cluster: series.Cluster{Name: "demo", Found: true, Formed: true}, Created: now, Schedule: schedule.Spec{Schedule: "nightly", Slots: slots},
+		SchedulePlan: scheduleplan.Observation{
+			Cluster: scheduleplan.Cluster{Name: "demo", Found: true, Formed: true}, Created: now, Schedule: timetable.Spec{Schedule: "nightly", Slots: slots},
 		},
 	}}
 }
@@ -68,9 +68,9 @@ func newStory(t *testing.T) *story {
 func (s *story) apply(key, value string) {
 	flags := map[string]*bool{
 		"off": &s.Enabled, "no-certificate": &s.HasCertificate, "no-agents": &s.AgentsAnswer, "rewound": &s.Rewound, "empty": &s.StartedEmpty,
-		"predecessor": &s.HasPredecessor, "unchecked": &s.Series.StoreCheck.ScopeChanged, "immediate": &s.Series.Schedule.Immediate,
-		"fenced":    &s.Series.Cluster.Fenced,
-		"suspended": &s.Series.Schedule.Suspended, "hibernated": &s.Series.Cluster.Hibernated, "ended": &s.Job.Ended, "silent": &s.silent, "stalled": &s.stalled,
+		"predecessor": &s.HasPredecessor, "unchecked": &s.SchedulePlan.StoreCheck.ScopeChanged, "immediate": &s.SchedulePlan.Schedule.Immediate,
+		"fenced":    &s.SchedulePlan.Cluster.Fenced,
+		"suspended": &s.SchedulePlan.Schedule.Suspended, "hibernated": &s.SchedulePlan.Cluster.Hibernated, "ended": &s.Job.Ended, "silent": &s.silent, "stalled": &s.stalled,
 		"hibernating": &s.Hibernating,
 	}
 	texts := map[string]*string{
@@ -78,7 +78,7 @@ func (s *story) apply(key, value string) {
 		"pod": &s.Job.Problem, "refused": &s.Job.CreateError, "former-pod": &s.Job.FormerPod,
 	}
 	revision, _ := strconv.ParseInt(value, 10, 64)
-	switch backups := s.Series.Backups; {
+	switch backups := s.SchedulePlan.Backups; {
 	case flags[key] != nil:
 		*flags[key] = !*flags[key]
 	case texts[key] != nil:
@@ -98,9 +98,9 @@ func (s *story) apply(key, value string) {
 	case key == "new-image":
 		s.Job.Outdated, s.Report = true, nil
 	case key == "new-keys", key == "new-timeline":
-		s.Job.Outdated, s.Report, s.Series.ScopeChanged, s.Scope = true, nil, true, s.Scope+"'"
+		s.Job.Outdated, s.Report, s.SchedulePlan.ScopeChanged, s.Scope = true, nil, true, s.Scope+"'"
 	case key == "read-only":
-		s.Series.StoreProblem = &series.Problem{Message: "The store is read-only"}
+		s.SchedulePlan.StoreProblem = &scheduleplan.Problem{Message: "The store is read-only"}
 	case key == "verified":
 		b := &backups[len(backups)-1]
 		b.State, b.Verified, b.Revision, b.Completed = retention.Complete, retention.Hash, revision, s.now
@@ -128,11 +128,11 @@ func (s *story) step(input string) (out string) {
 	case Stop:
 		out, s.Job, s.Report = "Stop\n", Job{Name: s.Job.Name}, nil
 	}
-	s.Series.Archive = d.Backups
-	if backup := series.Next(s.Series, s.now); backup.Action == series.Make {
+	s.SchedulePlan.Archive = d.Backups
+	if backup := scheduleplan.Next(s.SchedulePlan, s.now); backup.Action == scheduleplan.Make {
 		out += fmt.Sprintf("Make %s (%s)\n", backup.Backup, backup.ActionReason)
-		s.Series = s.Series.AfterAction(backup, s.now)
-		s.Series.Backups[len(s.Series.Backups)-1].Period = d.Backups.Period
+		s.SchedulePlan = s.SchedulePlan.AfterAction(backup, s.now)
+		s.SchedulePlan.Backups[len(s.SchedulePlan.Backups)-1].Period = d.Backups.Period
 		d.RecordBackup(s.now)
 	}
 	if after := d.Backups.CheckAfter; !after.IsZero() {

@@ -1,4 +1,4 @@
-package drill
+package drillplan
 
 import (
 	"cmp"
@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/reason"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
 // pollInterval is the time between reconciles of a running drill. Neither the pods of its Job nor changes in etcd
@@ -45,13 +45,13 @@ func (o Observation) startIfDue(now time.Time) Decision {
 		return Decision{Reason: reason.ClusterNotFound, Warn: true,
 			Message: fmt.Sprintf("There is no EtcdCluster %q in this namespace, and a drill copies its spec. No drill is made.", o.Cluster.Name)}
 	}
-	s := schedule.NextDrill(o.Drill, schedule.State{Created: o.Created, EffectiveSince: o.EffectiveSince, StartedSlots: o.StartedSlots}, o.Backups, now)
+	s := timetable.NextDrill(o.Drill, timetable.State{Created: o.Created, EffectiveSince: o.EffectiveSince, StartedSlots: o.StartedSlots}, o.Backups, now)
 	d := Decision{Reason: s.Reason, Message: s.Message, NextRun: s.NextRun, RequeueAfter: s.RequeueAfter}
 	switch {
-	case s.Outcome == schedule.Run && o.Cluster.NotReady:
+	case s.Outcome == timetable.Run && o.Cluster.NotReady:
 		d.Reason, d.RequeueAfter = reason.ClusterNotReady, time.Minute
 		d.Message = fmt.Sprintf("A drill is due. It begins once EtcdCluster %q is Ready, so that it takes no resources from its members.", o.Cluster.Name)
-	case s.Outcome != schedule.Run:
+	case s.Outcome != timetable.Run:
 	case slices.Contains(o.OtherClusters, s.Name):
 		d.Reason, d.Warn = reason.DrillNameTaken, true
 		d.Message = fmt.Sprintf("A drill is due, but an EtcdCluster %q exists that does not belong to this schedule. "+

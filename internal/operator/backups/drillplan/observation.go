@@ -1,10 +1,10 @@
-package drill
+package drillplan
 
 import (
 	"slices"
 	"time"
 
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
 // Observation is the observed state of a schedule's drills.
@@ -14,7 +14,7 @@ type Observation struct {
 	// SpecError describes why spec.drill is invalid, starting with the field's path below spec. If it is set, Drill
 	// has no Slots.
 	SpecError string
-	Drill     schedule.Spec
+	Drill     timetable.Spec
 	// Timeout is how long a drill may take.
 	Timeout time.Duration
 	// Created is the creation time of the schedule. EffectiveSince is when the current drill schedule took effect.
@@ -22,7 +22,7 @@ type Observation struct {
 	Created, EffectiveSince time.Time
 	StartedSlots            []time.Time
 	// Backups lists the backups that a drill may restore.
-	Backups []schedule.Backup
+	Backups []timetable.Backup
 	Cluster Cluster
 	// TempCluster is the existing temporary cluster, or nil.
 	TempCluster *TempCluster

@@ -1,4 +1,4 @@
-package drill
+package drillplan
 
 import (
 	"fmt"
@@ -9,7 +9,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
 // TestStories verifies the decisions in testdata/*.txt. Run it with -rewrite to update the
@@ -34,13 +34,13 @@ func TestStories(t *testing.T) {
 			var nowArg string
 			d.ScanArgs(t, "now", &nowArg)
 			created := mustParseTime(t, "2026-11-20T00:00")
-			slots, err := schedule.NewInterval(24*time.Hour, created)
+			slots, err := timetable.NewInterval(24*time.Hour, created)
 			if err != nil {
 				t.Fatal(err)
 			}
 			s := &story{t: t, Observation: Observation{
 				Enabled: true, Timeout: time.Hour, Created: created, Cluster: Cluster{Name: "demo", Found: true},
-				Drill: schedule.Spec{Schedule: "nightly", UID: "uid", Slots: slots},
+				Drill: timetable.Spec{Schedule: "nightly", UID: "uid", Slots: slots},
 			}}
 			for line := range strings.Lines(d.Input) {
 				s.applyInput(strings.Fields(line))
@@ -67,7 +67,7 @@ func (s *story) applyInput(words []string) {
 	case "no-cluster":
 		s.Cluster.Found = false
 	case "slots":
-		slots, err := schedule.Parse(value, "")
+		slots, err := timetable.Parse(value, "")
 		if err != nil {
 			s.t.Fatal(err)
 		}
@@ -79,7 +79,7 @@ func (s *story) applyInput(words []string) {
 	case "made":
 		s.StartedSlots = append(s.StartedSlots, mustParseTime(s.t, value))
 	case "backup":
-		s.Backups = append(s.Backups, schedule.Backup{Name: words[1], Created: mustParseTime(s.t, words[2]), Verified: len(words) == 3})
+		s.Backups = append(s.Backups, timetable.Backup{Name: words[1], Created: mustParseTime(s.t, words[2]), Verified: len(words) == 3})
 	case "other":
 		s.OtherClusters = append(s.OtherClusters, value)
 	case "ended":

@@ -1,8 +1,8 @@
-package series
+package scheduleplan
 
 import "time"
 
-// ArchiveNeeds is what the archive needs of the schedule's backups. Package archiving decides it.
+// ArchiveNeeds is what the archive needs of the schedule's backups. Package archiveplan decides it.
 type ArchiveNeeds struct {
 	// Period is the period of the archive to which a new backup belongs, or empty.
 	Period string

@@ -1,4 +1,4 @@
-package series
+package scheduleplan
 
 import (
 	"cmp"
@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/retention"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
 const (
@@ -72,7 +72,7 @@ type Source struct {
 	// IdleCause is a clause that explains why the schedule creates no backups, such as "is suspended". It is empty for
 	// an active schedule.
 	IdleCause string
-	Slots     schedule.Slots
+	Slots     timetable.Slots
 	Offset    time.Duration
 	// EffectiveSince is when the current settings of the schedule took effect.
 	EffectiveSince time.Time
@@ -254,12 +254,12 @@ func earliestDeadline(sources []Source, backups []Backup, scheduleOf map[string]
 func mapBackupsToSchedules(backups []Backup, sources []Source) map[string]string {
 	scheduleOf := map[string]string{}
 	for _, s := range sources {
-		prefix := schedule.NamePrefix(s.Name)
+		prefix := timetable.NamePrefix(s.Name)
 		for _, b := range backups {
 			if b.Manual || !strings.HasPrefix(b.Name, prefix) {
 				continue
 			}
-			if _, ok := schedule.SlotOf(s.Name, b.Name); ok {
+			if _, ok := timetable.SlotOf(s.Name, b.Name); ok {
 				scheduleOf[b.Name] = s.Name
 			}
 		}

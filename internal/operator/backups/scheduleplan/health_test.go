@@ -1,4 +1,4 @@
-package series
+package scheduleplan
 
 import (
 	"fmt"
@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/retention"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
 // TestHealthOfManySchedules verifies that the cost of HealthOf does not grow with the product of schedules and
@@ -22,7 +22,7 @@ func TestHealthOfManySchedules(t *testing.T) {
 		for hours := range 50 {
 			created := now.Add(-time.Duration(hours) * time.Hour)
 			backups = append(backups, Backup{Backup: retention.Backup{
-				Name: schedule.Name(s.Name, created), Created: created, State: retention.Complete, Verified: retention.Hash,
+				Name: timetable.Name(s.Name, created), Created: created, State: retention.Complete, Verified: retention.Hash,
 			}})
 		}
 	}

@@ -1,4 +1,4 @@
-package series
+package scheduleplan
 
 import (
 	"fmt"
@@ -8,7 +8,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/retention"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
 // deletionGracePeriod is how long the deletion of a backup's data may take before it is reported and retention
@@ -82,19 +82,19 @@ func (o Observation) planHibernated(now time.Time) Decision {
 
 // createIfDue decides to create a backup if a slot is due, or if earlier backups no longer cover the cluster.
 func (o Observation) createIfDue(now time.Time) Decision {
-	state := schedule.State{Created: o.Created, EffectiveSince: o.EffectiveSince, StartedSlots: o.StartedSlots, Running: o.RunningBackups()}
-	s := schedule.Next(o.Schedule, state, now)
+	state := timetable.State{Created: o.Created, EffectiveSince: o.EffectiveSince, StartedSlots: o.StartedSlots, Running: o.RunningBackups()}
+	s := timetable.Next(o.Schedule, state, now)
 	d := Decision{
 		Scheduled: true, Reason: s.Reason, Message: s.Message, NextRun: s.NextRun, RequeueAfter: s.RequeueAfter,
 		Warn: s.Reason == reason.Missed,
 	}
 	// The jitter is subtracted so that no slot counts as started before it is due.
-	current := now.Add(-schedule.Offset(o.Schedule.UID, o.Schedule.Jitter)).Truncate(time.Minute)
+	current := now.Add(-timetable.Offset(o.Schedule.UID, o.Schedule.Jitter)).Truncate(time.Minute)
 	var slots []time.Time
 	switch {
 	case o.Archive.Delay:
 		return d
-	case s.Outcome == schedule.Run:
+	case s.Outcome == timetable.Run:
 		d.ActionReason, d.ActionMessage = d.Reason, s.Message
 		if current.Sub(s.Slot) <= MaxStartDelay/2 { // The name of a late run states the current time.
 			slots = append(slots, s.Slot)
@@ -111,7 +111,7 @@ func (o Observation) createIfDue(now time.Time) Decision {
 	}
 	for _, slot := range slots {
 		if !slices.ContainsFunc(o.StartedSlots, slot.Equal) && !slices.ContainsFunc(o.TakenSlots, slot.Equal) {
-			d.Action, d.Backup, d.Slot = Make, schedule.Name(o.Schedule.Schedule, slot), slot
+			d.Action, d.Backup, d.Slot = Make, timetable.Name(o.Schedule.Schedule, slot), slot
 			return d
 		}
 	}

@@ -1,4 +1,4 @@
-package series
+package scheduleplan
 
 import (
 	"slices"
@@ -6,7 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/retention"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
 // Observation is the observed state of an EtcdBackupSchedule, its backups and its cluster.
@@ -15,7 +15,7 @@ type Observation struct {
 	Deleting bool
 	// Schedule is the desired schedule. If the spec is invalid, Schedule has no Slots, and SpecError describes the
 	// error, starting with the field's path below spec.
-	Schedule  schedule.Spec
+	Schedule  timetable.Spec
 	SpecError string
 	Policy    retention.Policy
 	Cluster   Cluster

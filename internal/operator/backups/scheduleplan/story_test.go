@@ -1,4 +1,4 @@
-package series
+package scheduleplan
 
 import (
 	"fmt"
@@ -11,7 +11,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/retention"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
 // TestStories verifies the decisions in testdata/*.txt. Run it with -rewrite to update the
@@ -54,7 +54,7 @@ func TestStories(t *testing.T) {
 			now := mustParseTime(t, nowArg)
 			s := &story{t: t, Observation: Observation{
 				Cluster: Cluster{Name: "demo", Found: true, Formed: true}, Created: mustParseTime(t, "2026-11-20T00:00"),
-				Schedule: schedule.Spec{Schedule: "nightly", UID: "uid"},
+				Schedule: timetable.Spec{Schedule: "nightly", UID: "uid"},
 			}, slots: "0 3 * * *"}
 			if !strings.HasSuffix(path, "store_check.txt") {
 				s.StoreCheck.LastRecordedStart = now // No store check is due in the other stories.
@@ -249,7 +249,7 @@ func (s *story) addBackup(words []string) {
 		b.Outdated = b.Outdated || word == "outdated"
 	}
 	s.Backups = append(s.Backups, b)
-	if slot, ok := schedule.SlotOf("nightly", b.Name); ok {
+	if slot, ok := timetable.SlotOf("nightly", b.Name); ok {
 		s.StartedSlots = append(s.StartedSlots, slot)
 	}
 }
@@ -323,9 +323,9 @@ func formatHealth(h Health) string {
 	return fmt.Sprintf("%s\n    %s\n", state, h.Message)
 }
 
-func mustParseCron(t *testing.T, slots, zone string) *schedule.Cron {
+func mustParseCron(t *testing.T, slots, zone string) *timetable.Cron {
 	t.Helper()
-	c, err := schedule.Parse(slots, zone)
+	c, err := timetable.Parse(slots, zone)
 	if err != nil {
 		t.Fatal(err)
 	}

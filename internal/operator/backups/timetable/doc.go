@@ -1,6 +1,6 @@
-// Package schedule decides when an EtcdBackupSchedule starts a backup or a drill. Next and NextDrill are pure
+// Package timetable decides when an EtcdBackupSchedule starts a backup or a drill. Next and NextDrill are pure
 // functions from the spec, the previous runs and the current time to one Decision: run or wait, with a message for the
-// user. Their stories are in testdata. Other packages also use Parse for their cron expressions.
+// user. Their stories are in testdata. The schedule of defragmentation also uses Parse.
 //
 // It imports only the standard library and github.com/robfig/cron. That library parses the fields of an expression,
 // and cron.go handles daylight saving time. A binary that links this package must import time/tzdata if its image has
@@ -16,4 +16,4 @@
 //   - Only one slot runs at a time.
 //   - Setting back a clock that was ahead does not stall the schedule. Slots run again from the corrected time, except
 //     those whose backups exist. There is no catch-up run.
-package schedule
+package timetable
