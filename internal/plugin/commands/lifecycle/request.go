@@ -15,32 +15,6 @@ import (
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
-// NewDefragCommand returns the command `kubectl quorate defrag`.
-func NewDefragCommand(sess *session.Session) *cobra.Command {
-	return newRequestCommand(sess, v1alpha1.OperationDefragment, &cobra.Command{
-		Use:   "defrag [NAME] [MEMBER]",
-		Short: "Reclaim the free space in the members' databases now",
-		Long: `Defragment all members, or the specified one, and print the sizes of their databases before and after. Quorate takes
-one member at a time out of service, the leader last. A single-member cluster does not answer meanwhile.
-
-This also works if automatic defragmentation is disabled, or outside its schedule. It does not compact the history.`,
-		Example: `  kubectl quorate defrag demo
-  kubectl quorate defrag demo demo-1`,
-	})
-}
-
-// NewMoveLeaderCommand returns the command `kubectl quorate move-leader`.
-func NewMoveLeaderCommand(sess *session.Session) *cobra.Command {
-	return newRequestCommand(sess, v1alpha1.OperationMoveLeader, &cobra.Command{
-		Use:   "move-leader [NAME] [MEMBER]",
-		Short: "Move leadership to another member",
-		Long: `Move leadership to the specified member, or to a healthy voter that Quorate chooses. Leadership moves once: a later
-election or rollout can move it again.`,
-		Example: `  kubectl quorate move-leader demo
-  kubectl quorate move-leader demo demo-1`,
-	})
-}
-
 // newRequestCommand adds arguments, flags and behavior to a command that requests an operation.
 func newRequestCommand(sess *session.Session, operation v1alpha1.Operation, cmd *cobra.Command) *cobra.Command {
 	var w session.WaitOptions
