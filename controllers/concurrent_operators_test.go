@@ -17,9 +17,9 @@ func authorizeAction(f *clusterFixture, n int, id etcd.MemberID, volume string) 
 	return action.AuthorizeLearner{Name: f.memberName(n), ID: id, VolumeID: volume}
 }
 
-// TestEveryChangeIsFenced verifies that no action changes Kubernetes, etcd or an agent if the EtcdCluster was modified
+// TestStaleObservationChangesNothing verifies that no action changes Kubernetes, etcd or an agent if the EtcdCluster was modified
 // after the observation.
-func TestEveryChangeIsFenced(t *testing.T) {
+func TestStaleObservationChangesNothing(t *testing.T) {
 	t.Parallel()
 	f := newScaleUpFixture(t)
 	id := f.addLearner(3)

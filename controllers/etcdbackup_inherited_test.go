@@ -86,7 +86,7 @@ func TestInheritedBackup(t *testing.T) {
 	c := b.wantJobArg(resource.EraseJobName(original.Name), fmt.Sprintf(`"ownerUID":%q`, original.UID))
 	for _, c := range []corev1.Container{c, job.Spec.Template.Spec.Containers[0]} {
 		if !slices.Contains(c.Env, corev1.EnvVar{Name: backupformat.EnvJobNamespace, Value: original.Namespace}) {
-			t.Errorf("container %s is not fenced: %v", c.Name, c.Env)
+			t.Errorf("container %s has no guard against copies: %v", c.Name, c.Env)
 		}
 	}
 }

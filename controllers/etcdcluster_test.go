@@ -162,9 +162,9 @@ func TestOneOperatorActs(t *testing.T) {
 	first.wantWrites(t, 0, "the first operator", func() { first.reconcile(t, c) })
 }
 
-// TestIntentFences verifies that an operator cannot act on an observation that predates another operator's write. The
+// TestStaleIntentConflicts verifies that an operator cannot act on an observation that predates another operator's write. The
 // intent is written with the observed resourceVersion, and therefore conflicts.
-func TestIntentFences(t *testing.T) {
+func TestStaleIntentConflicts(t *testing.T) {
 	t.Parallel()
 	c := createCluster(t, nil)
 	o := newTestOperator("system/a")

@@ -47,7 +47,7 @@ func run(ctx context.Context, args []string, stderr io.Writer) int {
 	if decodeErr != nil {
 		err = backupformat.BadRequest.Errorf("the backup image of Quorate %s cannot carry out a request of Quorate %.40q: %w. "+
 			"Use one release for the operator, its --backup-image and kubectl quorate", version.Version, request.Version, decodeErr)
-	} else if err = backupformat.CheckFence(os.Getenv, time.Now()); err == nil {
+	} else if err = backupformat.CheckJobGuard(os.Getenv, time.Now()); err == nil {
 		err = o.run(ctx)
 	}
 	if o.result.PeakBytes = peakMemoryBytes(); err != nil {

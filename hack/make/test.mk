@@ -52,7 +52,7 @@ test-unit: $(gotestsum) ## Run the unit tests at full length
 	@cd test/linearizability && GOWORK=off $(GOTEST) .
 
 # The main path through each controller. This is a list, so that new tests do not slow `make test`.
-core_api_tests := SettledClusterCausesNoWrites|DriftIsRepaired|NameTaken|OneOperatorActs|IntentFences|CrashAtEveryWrite|CAIsNeverRecreated
+core_api_tests := SettledClusterCausesNoWrites|DriftIsRepaired|NameTaken|OneOperatorActs|StaleIntentConflicts|CrashAtEveryWrite|CAIsNeverRecreated
 core_api_tests := $(core_api_tests)|AddLearner|Join|PromoteAndMoveLeader|RemoveMember|RolloutChoosesImage|Backup|BackupFails|ScheduleRuns
 core_api_tests := $(core_api_tests)|ScheduleRetention|BootstrapFromStore|RestoreStatus|SurvivorSteps|UserLifecycle|LastUserIsRevoked
 

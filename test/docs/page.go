@@ -60,11 +60,11 @@ func parseBlocks(text string) []Block {
 	var current *Block
 	lines := bufio.NewScanner(strings.NewReader(text))
 	for n := 1; lines.Scan(); n++ {
-		info, isFence := strings.CutPrefix(strings.TrimLeft(lines.Text(), " "), "```") // Fences inside lists are indented.
+		info, isDelimiter := strings.CutPrefix(strings.TrimLeft(lines.Text(), " "), "```") // Blocks inside lists are indented.
 		switch {
-		case isFence && current == nil:
+		case isDelimiter && current == nil:
 			current = &Block{Info: info, Line: n + 1}
-		case isFence:
+		case isDelimiter:
 			all = append(all, *current)
 			current = nil
 		case current != nil:

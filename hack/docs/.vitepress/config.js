@@ -10,9 +10,9 @@ const sidebar = buildSidebar();
 
 // renderDiagrams passes Mermaid blocks, which GitHub renders natively, to the theme's component.
 function renderDiagrams(md) {
-  const renderFence = md.renderer.rules.fence;
+  const renderCodeBlock = md.renderer.rules.fence;
   md.renderer.rules.fence = (tokens, i, ...rest) =>
-    tokens[i].info.trim() === "mermaid" ? `<MermaidDiagram source="${md.utils.escapeHtml(tokens[i].content)}" />` : renderFence(tokens, i, ...rest);
+    tokens[i].info.trim() === "mermaid" ? `<MermaidDiagram source="${md.utils.escapeHtml(tokens[i].content)}" />` : renderCodeBlock(tokens, i, ...rest);
 }
 
 export default defineConfig({

@@ -12,8 +12,8 @@ const (
 	EnvJobExpires = "QUORATE_JOB_EXPIRES"
 )
 
-// CheckFence returns an error if the environment shows that the process runs in a copy of a Job or pod.
-func CheckFence(getenv func(string) string, now time.Time) error {
+// CheckJobGuard returns an error if the environment shows that the process runs in a copy of a Job or pod.
+func CheckJobGuard(getenv func(string) string, now time.Time) error {
 	if want := getenv(EnvJobNamespace); want != getenv(EnvPodNamespace) {
 		return BadRequest.Errorf("this pod is a copy from the namespace %s, so the store was not changed", want)
 	}

@@ -49,7 +49,7 @@ func (a Actor) doBackupAction(ctx context.Context, s *BackupScope, in resource.J
 		if err != nil {
 			return err
 		}
-		return a.startBackup(ctx, b, s.Store, resource.FenceJob(resource.SaveJob(b, live, in), a.Now()))
+		return a.startBackup(ctx, b, s.Store, resource.GuardJob(resource.SaveJob(b, live, in), a.Now()))
 	case backupplan.Find:
 		return a.CreateJob(ctx, resource.FindJob(b, in))
 	case backupplan.Stop:
@@ -68,7 +68,7 @@ func (a Actor) doBackupAction(ctx context.Context, s *BackupScope, in resource.J
 			!maps.Equal(live.Annotations, b.Annotations) {
 			return act.NotYetf("nobody asks any more for the data of EtcdBackup %q to be deleted", b.Name)
 		}
-		return a.CreateJob(ctx, resource.FenceJob(resource.EraseJob(live, in), a.Now()))
+		return a.CreateJob(ctx, resource.GuardJob(resource.EraseJob(live, in), a.Now()))
 	case backupplan.Remove:
 		return client.IgnoreNotFound(a.Client.Delete(ctx, b, act.PreconditionsFor(b)))
 	default:

@@ -38,7 +38,7 @@ func archiverSelector(cluster string) map[string]string {
 func ArchiverJob(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, secretsVersion string, in JobInputs) *batchv1.Job {
 	r := archiveRequest(s, c)
 	r.Archive.ID = Scope(r, in, s.Spec.Template.Job, secretsVersion)
-	job := in.newJob(scheduleOwner(s), ArchiverJobName(s.Name), s.Spec.Template.Job, r, namespaceFence(s.Namespace)...)
+	job := in.newJob(scheduleOwner(s), ArchiverJobName(s.Name), s.Spec.Template.Job, r, namespaceGuardEnv(s.Namespace)...)
 	// With a pod failure policy, Kubernetes would not replace the terminating pod of a dead node.
 	job.Spec.PodFailurePolicy, job.Spec.BackoffLimit = nil, new(int32(math.MaxInt32))
 	template := &connectToMembers(job, c.Name).Spec.Template

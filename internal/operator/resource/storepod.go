@@ -52,19 +52,19 @@ func failOnRefusal(containers []corev1.Container) *batchv1.PodFailurePolicy {
 // StorePVCName returns the name of the PVC of a volume:// store, or "" for any other store.
 func StorePVCName(store v1alpha1.EtcdBackupStoreSpec) string { return backuppod.PVCName(store) }
 
-// fenceTolerance allows for clock skew between the operator and a node.
-const fenceTolerance = 10 * time.Minute
+// clockSkewTolerance allows for clock skew between the operator and a node.
+const clockSkewTolerance = 10 * time.Minute
 
-// FenceJob limits a Job that changes a store to its namespace and its deadline, counted from now, and returns the Job.
-// See backupformat.CheckFence.
-func FenceJob(job *batchv1.Job, now time.Time) *batchv1.Job {
-	expires := now.Add(time.Duration(*job.Spec.ActiveDeadlineSeconds)*time.Second + fenceTolerance)
+// GuardJob limits a Job that changes a store to its namespace and its deadline, counted from now, and returns the Job.
+// See backupformat.CheckJobGuard.
+func GuardJob(job *batchv1.Job, now time.Time) *batchv1.Job {
+	expires := now.Add(time.Duration(*job.Spec.ActiveDeadlineSeconds)*time.Second + clockSkewTolerance)
 	c := &job.Spec.Template.Spec.Containers[0]
-	c.Env = append(c.Env, namespaceFence(job.Namespace)...)
+	c.Env = append(c.Env, namespaceGuardEnv(job.Namespace)...)
 	c.Env = append(c.Env, corev1.EnvVar{Name: backupformat.EnvJobExpires, Value: expires.UTC().Format(time.RFC3339)})
 	return job
 }
 
-func namespaceFence(namespace string) []corev1.EnvVar {
+func namespaceGuardEnv(namespace string) []corev1.EnvVar {
 	return []corev1.EnvVar{fieldEnv(backupformat.EnvPodNamespace, "metadata.namespace"), {Name: backupformat.EnvJobNamespace, Value: namespace}}
 }
