@@ -113,9 +113,9 @@ func TestStatefulSetThatCannotReturn(t *testing.T) {
 	f.wantSteady()
 }
 
-// TestRewrittenClaimTemplate verifies that a policy which rewrites the claim template causes no endless recreation of
+// TestRewrittenPVCTemplate verifies that a policy which rewrites the claim template causes no endless recreation of
 // the StatefulSet, and does not keep a corrected StorageClass from the PVCs.
-func TestRewrittenClaimTemplate(t *testing.T) {
+func TestRewrittenPVCTemplate(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 1, nil)
 	installMutation(t, f.cluster, "statefulsets", onCreate(setField("/spec/volumeClaimTemplates/0/metadata/annotations", map[string]string{"backup": "no"})))

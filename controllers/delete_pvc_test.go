@@ -127,9 +127,9 @@ func TestForceDeletePod(t *testing.T) {
 	f.mustRunAction(action.ForceDeletePod{Name: "demo-0"})
 }
 
-// TestDeleteOnlyEmptyClaims verifies that, without a member list, a PVC is deleted only if both its annotations and
+// TestDeleteOnlyEmptyPVCs verifies that, without a member list, a PVC is deleted only if both its annotations and
 // its agent show that it never held a member.
-func TestDeleteOnlyEmptyClaims(t *testing.T) {
+func TestDeleteOnlyEmptyPVCs(t *testing.T) {
 	t.Parallel()
 	f := newScaleUpFixture(t)
 	f.wantRejected(action.DeleteEmptyClaim{Name: "demo-1"}, "has the annotation")

@@ -107,8 +107,8 @@ func (f *clusterFixture) finishStatefulSetRecreation() {
 	setOwners(newMemberPod(f.t, f.cluster, 0).OwnerReferences)
 }
 
-// TestDeleteOnlyUnboundClaims verifies that a PVC is kept if it may have got data since it was observed.
-func TestDeleteOnlyUnboundClaims(t *testing.T) {
+// TestDeleteOnlyUnboundPVCs verifies that a PVC is kept if it may have got data since it was observed.
+func TestDeleteOnlyUnboundPVCs(t *testing.T) {
 	t.Parallel()
 	f := newPendingFixture(t, nil)
 	for n, change := range []func(*corev1.PersistentVolumeClaim){

@@ -107,7 +107,7 @@ func (a *Actor) checkCreatable(ctx context.Context, want client.Object) error {
 func (a *Actor) checkRecreation(ctx context.Context, s *Scope, live *appsv1.StatefulSet) error {
 	c := s.Cluster.DeepCopy()
 	c.Spec.Storage.Size = s.VolumeSize
-	want := resource.WithNewClaimTemplates(s.desiredStatefulSet(), c)
+	want := resource.WithNewPVCTemplates(s.desiredStatefulSet(), c)
 	if err := a.checkCreatable(ctx, want); err != nil {
 		return err
 	}
@@ -118,8 +118,8 @@ func (a *Actor) checkRecreation(ctx context.Context, s *Scope, live *appsv1.Stat
 		return nil
 	}
 	difference := resource.FindDrift(response, want).Essential().String()
-	remaining := resource.DiffClaimTemplate(c, response.(*appsv1.StatefulSet))
-	if remaining != "" && (c.Status.ClusterID != "" || remaining == resource.DiffClaimTemplate(c, live)) {
+	remaining := resource.DiffPVCTemplate(c, response.(*appsv1.StatefulSet))
+	if remaining != "" && (c.Status.ClusterID != "" || remaining == resource.DiffPVCTemplate(c, live)) {
 		difference = "spec.volumeClaimTemplates"
 	}
 	if difference == "" {
@@ -135,6 +135,6 @@ func (a *Actor) checkRecreationForRestore(ctx context.Context, s *Scope, restore
 	if next == nil || s.Cluster.Status.ClusterID == "" || restore.Spec.Source == v1alpha1.RestoreSourceSurvivor {
 		return nil
 	}
-	want := resource.WithNewClaimTemplates(next, s.Cluster)
+	want := resource.WithNewPVCTemplates(next, s.Cluster)
 	return s.denialAsOverride(want, a.checkCreatable(ctx, resource.WithReplicas(want, s.Cluster.Spec.Replicas)))
 }

@@ -17,9 +17,9 @@ var pkiStages = map[state.RotationStage]pki.Stage{
 	state.RotationNotStarted: pki.NotBegun, state.RotationAnnounced: pki.Announced, state.RotationRetiring: pki.Retiring,
 }
 
-// rotateAuthorities advances each CA by one rotation stage, based on the live content of its Secret. A CA that has
+// rotateCAs advances each CA by one rotation stage, based on the live content of its Secret. A CA that has
 // already advanced is left unchanged.
-func (a *Actor) rotateAuthorities(ctx context.Context, s *Scope, step action.RotateAuthorities) error {
+func (a *Actor) rotateCAs(ctx context.Context, s *Scope, step action.RotateAuthorities) error {
 	from, ok := pkiStages[step.From]
 	if !ok {
 		return fmt.Errorf("no CA rotation step follows %s", step.From)
@@ -46,9 +46,9 @@ func (a *Actor) rotateAuthorities(ctx context.Context, s *Scope, step action.Rot
 	return nil
 }
 
-// replaceAuthorities regenerates all CAs and certificates. The lost CAs are written last, so that the planner repeats
+// replaceCAs regenerates all CAs and certificates. The lost CAs are written last, so that the planner repeats
 // the action after an interruption.
-func (a *Actor) replaceAuthorities(ctx context.Context, s *Scope, step action.ReplaceAuthorities) error {
+func (a *Actor) replaceCAs(ctx context.Context, s *Scope, step action.ReplaceAuthorities) error {
 	pods, err := a.listPods(ctx, s.Cluster)
 	if err != nil {
 		return err
@@ -84,7 +84,7 @@ func (a *Actor) replaceAuthorities(ctx context.Context, s *Scope, step action.Re
 	return nil
 }
 
-// writeOrder is the sort key of replaceAuthorities: certificates first, then usable CAs, then lost CAs.
+// writeOrder is the sort key of replaceCAs: certificates first, then usable CAs, then lost CAs.
 func writeOrder(kind pki.Kind, lost map[pki.Kind]bool) int {
 	switch {
 	case !kind.IsCA():

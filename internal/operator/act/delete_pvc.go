@@ -13,9 +13,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// deleteStaleClaim deletes the PVC and the pod of a member, after a fresh member list has confirmed that it is no
+// deleteStalePVC deletes the PVC and the pod of a member, after a fresh member list has confirmed that it is no
 // longer in the cluster.
-func (a *Actor) deleteStaleClaim(ctx context.Context, s *Scope, step action.DeleteStaleClaim) error {
+func (a *Actor) deleteStalePVC(ctx context.Context, s *Scope, step action.DeleteStaleClaim) error {
 	members, err := a.fetchMemberList(ctx, s)
 	if err != nil {
 		return err
@@ -89,9 +89,9 @@ func (a *Actor) checkPVCIsStale(ctx context.Context, s *Scope, name etcd.MemberN
 	return nil
 }
 
-// deleteEmptyClaim deletes a PVC and its pod without a member list. Both the live PVC and the agent must confirm that
+// deleteEmptyPVC deletes a PVC and its pod without a member list. Both the live PVC and the agent must confirm that
 // the volume never held a member. A PVC is annotated before its volume joins, so a delayed delete request fails.
-func (a *Actor) deleteEmptyClaim(ctx context.Context, s *Scope, step action.DeleteEmptyClaim) error {
+func (a *Actor) deleteEmptyPVC(ctx context.Context, s *Scope, step action.DeleteEmptyClaim) error {
 	pvc, err := a.getLivePVC(ctx, s, step.Name)
 	if err != nil || pvc == nil {
 		return err
@@ -115,9 +115,9 @@ func (a *Actor) deleteEmptyClaim(ctx context.Context, s *Scope, step action.Dele
 	return a.deletePVCAndPod(ctx, pvc, pod)
 }
 
-// deleteUnboundClaim deletes a PVC that never had a volume, and its pod. Binding changes the PVC's resourceVersion, so
+// deleteUnboundPVC deletes a PVC that never had a volume, and its pod. Binding changes the PVC's resourceVersion, so
 // a delayed delete request fails.
-func (a *Actor) deleteUnboundClaim(ctx context.Context, s *Scope, step action.DeleteUnboundClaim) error {
+func (a *Actor) deleteUnboundPVC(ctx context.Context, s *Scope, step action.DeleteUnboundClaim) error {
 	pvc, err := a.getLivePVC(ctx, s, step.Name)
 	if err != nil || pvc == nil {
 		return err

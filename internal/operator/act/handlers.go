@@ -32,8 +32,8 @@ var handlers = []actionHandler{
 	// action/certificates.go
 	handler((*Actor).issueCertificates),
 	handler((*Actor).issueWALCertificate),
-	handler((*Actor).rotateAuthorities),
-	handler((*Actor).replaceAuthorities),
+	handler((*Actor).rotateCAs),
+	handler((*Actor).replaceCAs),
 
 	// action/clients.go
 	handler((*Actor).leaveService),
@@ -112,9 +112,9 @@ var handlers = []actionHandler{
 	// action/volumes.go
 	handler((*Actor).markVolumes),
 	handler((*Actor).expandVolumes),
-	handler((*Actor).deleteStaleClaim),
-	handler((*Actor).deleteEmptyClaim),
-	handler((*Actor).deleteUnboundClaim),
+	handler((*Actor).deleteStalePVC),
+	handler((*Actor).deleteEmptyPVC),
+	handler((*Actor).deleteUnboundPVC),
 	handler((*Actor).retain),
 	handler((*Actor).ownOldVolumes),
 	handler((*Actor).updateMetadata),

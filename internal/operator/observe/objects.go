@@ -34,7 +34,7 @@ func (o *Observer) observeObjects(ctx context.Context, c *v1alpha1.EtcdCluster, 
 	res.observeVersion(c, input)
 	rendered := o.Renderer.Render(resource.WithVersion(c, res.observeVersionPath(c, input)), input)
 	res.DesiredObjects = rendered.Objects
-	res.Observation.ClaimTemplateDiff = rendered.ClaimTemplateDiff
+	res.Observation.ClaimTemplateDiff = rendered.PVCTemplateDiff
 	res.NextStatefulSet, res.VolumeSize = rendered.NextStatefulSet, rendered.VolumeSize
 	res.Observation.Template = state.Template{DesiredHash: rendered.DesiredHash, Version: rendered.Version, Changes: rendered.Changes, QuotaBytes: rendered.Quota}
 	res.setPodDifferences(rendered.Pods)

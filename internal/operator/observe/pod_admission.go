@@ -34,7 +34,7 @@ func (o *Observer) observeAdmission(ctx context.Context, c *v1alpha1.EtcdCluster
 	case !restorePending:
 		return o.observeReplacementAdmission(ctx, c, res, res.PVCs[obs.Members[replacedIndex].Name], &forecast)
 	}
-	if v := o.newAdmissionChecker().CheckStatefulSet(ctx, resource.WithNewClaimTemplates(sts, c)); v.Outcome == admission.Rejected {
+	if v := o.newAdmissionChecker().CheckStatefulSet(ctx, resource.WithNewPVCTemplates(sts, c)); v.Outcome == admission.Rejected {
 		request.StatefulSetRejection = v.Message
 	} else {
 		recordVerdict(&obs.Template, v)

@@ -24,7 +24,7 @@ type Difference struct {
 // FindDrift need not predict the result of an apply. A difference that remains afterwards is recorded; see IsAdmitted.
 func FindDrift(live, want Object) Drift {
 	built := builtFields(want)
-	delete(nestedMap(built, "spec"), "volumeClaimTemplates") // No apply can change them. See DiffClaimTemplate.
+	delete(nestedMap(built, "spec"), "volumeClaimTemplates") // No apply can change them. See DiffPVCTemplate.
 	return compareValues("", builtFields(live), built)
 }
 

@@ -18,20 +18,20 @@ func Epoch(cluster *v1alpha1.EtcdCluster) int { return max(1, int(cluster.Status
 // MaxEpoch is the highest epoch. A larger number in a PVC name is taken to be a date or time that a user chose.
 const MaxEpoch = 99_999
 
-// claimTemplatePrefix is the name of the volume claim template in epoch 1, and its prefix in later epochs.
-const claimTemplatePrefix = "data"
+// pvcTemplatePrefix is the name of the volume claim template in epoch 1, and its prefix in later epochs.
+const pvcTemplatePrefix = "data"
 
-// ClaimTemplateName returns the name of the volume claim template and of the pod's data volume in an epoch.
-func ClaimTemplateName(epoch int) string {
+// PVCTemplateName returns the name of the volume claim template and of the pod's data volume in an epoch.
+func PVCTemplateName(epoch int) string {
 	if epoch <= 1 {
-		return claimTemplatePrefix
+		return pvcTemplatePrefix
 	}
-	return claimTemplatePrefix + "-" + strconv.Itoa(epoch)
+	return pvcTemplatePrefix + "-" + strconv.Itoa(epoch)
 }
 
 // PVCName returns the name of a pod's PVC in an epoch.
 func PVCName(epoch int, pod etcd.PodName) string {
-	return ClaimTemplateName(epoch) + "-" + string(pod)
+	return PVCTemplateName(epoch) + "-" + string(pod)
 }
 
 // ParsePVCEpoch returns the epoch in a PVC name, or 0 if the name does not belong to a member of the cluster.
@@ -41,12 +41,12 @@ func ParsePVCEpoch(cluster, pvcName string) int {
 		return 0
 	}
 	template, ok := strings.CutSuffix(pvcName[:dash], "-"+cluster)
-	if template == claimTemplatePrefix {
+	if template == pvcTemplatePrefix {
 		return 1
 	}
-	digits, found := strings.CutPrefix(template, claimTemplatePrefix+"-")
+	digits, found := strings.CutPrefix(template, pvcTemplatePrefix+"-")
 	epoch, err := strconv.Atoi(digits)
-	if !ok || !found || err != nil || epoch < 2 || epoch > MaxEpoch || ClaimTemplateName(epoch) != template {
+	if !ok || !found || err != nil || epoch < 2 || epoch > MaxEpoch || PVCTemplateName(epoch) != template {
 		return 0
 	}
 	return epoch

@@ -69,9 +69,9 @@ func TestSelectorsSelectThePods(t *testing.T) {
 	}
 }
 
-// TestClaimTemplateIsMinimal verifies that the volume claim template has only the required metadata. It is immutable,
+// TestPVCTemplateIsMinimal verifies that the volume claim template has only the required metadata. It is immutable,
 // so a change could not be applied to existing clusters.
-func TestClaimTemplateIsMinimal(t *testing.T) {
+func TestPVCTemplateIsMinimal(t *testing.T) {
 	pvc := resource.StatefulSet(defaultInputs()).Spec.VolumeClaimTemplates[0]
 	if pvc.Name != "data" || len(pvc.Labels) != 3 || len(pvc.Annotations) != 0 || len(pvc.OwnerReferences) != 0 {
 		t.Errorf("claim template %+v", pvc.ObjectMeta)

@@ -54,7 +54,7 @@ func buildMemberContainer(in Inputs) corev1.Container {
 		Ports:     containerPorts(),
 		Resources: MemberResources(in.Cluster.Spec),
 		VolumeMounts: []corev1.VolumeMount{
-			{Name: ClaimTemplateName(Epoch(in.Cluster)), MountPath: mountData},
+			{Name: PVCTemplateName(Epoch(in.Cluster)), MountPath: mountData},
 			{Name: volumeTLS, MountPath: mountTLS, ReadOnly: true},
 		},
 		ReadinessProbe: agent.ReadinessProbe,

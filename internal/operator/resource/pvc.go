@@ -15,12 +15,12 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// DiffClaimTemplate describes how the volume claim template of a live StatefulSet differs from the spec. If the spec
+// DiffPVCTemplate describes how the volume claim template of a live StatefulSet differs from the spec. If the spec
 // sets no storage class, a class that admission chose matches.
-func DiffClaimTemplate(c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet) string {
+func DiffPVCTemplate(c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet) string {
 	var diffs []string
 	for _, t := range live.Spec.VolumeClaimTemplates {
-		if t.Name != ClaimTemplateName(Epoch(c)) {
+		if t.Name != PVCTemplateName(Epoch(c)) {
 			continue
 		}
 		want := c.Spec.Storage
@@ -79,7 +79,7 @@ func (p LiveState) keepVolumeSize(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster
 // UsesCurrentEpoch reports whether a StatefulSet creates PVCs for the cluster's current epoch. A StatefulSet without
 // volume claim templates matches every epoch.
 func UsesCurrentEpoch(c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet) bool {
-	return !slices.ContainsFunc(live.Spec.VolumeClaimTemplates, func(t corev1.PersistentVolumeClaim) bool { return t.Name != ClaimTemplateName(Epoch(c)) })
+	return !slices.ContainsFunc(live.Spec.VolumeClaimTemplates, func(t corev1.PersistentVolumeClaim) bool { return t.Name != PVCTemplateName(Epoch(c)) })
 }
 
 // HasDesiredPVCOwner reports whether a PVC has the correct owner: this EtcdCluster if spec.storage.whenDeleted is

@@ -32,7 +32,7 @@ func TestLowerStorageSize(t *testing.T) {
 			if r.Quota != quota || r.Changes.String() != "" || strings.Join(restartChanges(r), "") != "" {
 				t.Errorf("quota %d, want %d; changes %q, pods to restart %q", r.Quota, quota, r.Changes, restartChanges(r))
 			}
-			if r.ClaimTemplateDiff != "" { // The planner recreates the StatefulSet.
+			if r.PVCTemplateDiff != "" { // The planner recreates the StatefulSet.
 				p.StatefulSet = nil
 				r = renderer.Render(c, p)
 			}

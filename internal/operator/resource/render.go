@@ -65,9 +65,9 @@ type Rendered struct {
 	Objects []Object
 	// Surplus lists objects that the cluster should not have. Only their type and metadata matter.
 	Surplus []Object
-	// ClaimTemplateDiff describes how the StatefulSet's volume claim template differs from the spec, or is empty. The
+	// PVCTemplateDiff describes how the StatefulSet's volume claim template differs from the spec, or is empty. The
 	// template is immutable, so an apply cannot fix it.
-	ClaimTemplateDiff string
+	PVCTemplateDiff string
 	// VolumeSize is the size for a new member's volume: spec.storage.size, or more if all volumes are larger.
 	VolumeSize resource.Quantity
 	// DesiredHash is the first 8 characters of the RestartHash that members should have.
@@ -125,7 +125,7 @@ func (r Renderer) Render(c *v1alpha1.EtcdCluster, p LiveState) Rendered {
 	want := out.Objects[i].(*appsv1.StatefulSet)
 	annotateFormerPods(want, p.FormerPods)
 	if p.StatefulSet != nil {
-		out.ClaimTemplateDiff = DiffClaimTemplate(c, p.StatefulSet)
+		out.PVCTemplateDiff = DiffPVCTemplate(c, p.StatefulSet)
 		want.Spec.VolumeClaimTemplates = p.StatefulSet.Spec.VolumeClaimTemplates
 	}
 	r.renderPodTemplate(want, in, p, &out)

@@ -109,7 +109,7 @@ func TestRenderBudget(t *testing.T) {
 	}
 }
 
-func TestClaimTemplateDiff(t *testing.T) {
+func TestPVCTemplateDiff(t *testing.T) {
 	for _, tc := range []struct {
 		name      string
 		change    func(*v1alpha1.Storage)
@@ -129,12 +129,12 @@ func TestClaimTemplateDiff(t *testing.T) {
 		p.StatefulSet.Spec.VolumeClaimTemplates[0].Spec.StorageClassName = tc.liveClass
 		tc.change(&c.Spec.Storage)
 		r := renderer.Render(c, p)
-		if (r.ClaimTemplateDiff == "") != (tc.want == nil) {
-			t.Errorf("%s: stale: %q", tc.name, r.ClaimTemplateDiff)
+		if (r.PVCTemplateDiff == "") != (tc.want == nil) {
+			t.Errorf("%s: stale: %q", tc.name, r.PVCTemplateDiff)
 		}
 		for _, substring := range tc.want {
-			if !strings.Contains(r.ClaimTemplateDiff, substring) {
-				t.Errorf("%s: %q does not contain %q", tc.name, r.ClaimTemplateDiff, substring)
+			if !strings.Contains(r.PVCTemplateDiff, substring) {
+				t.Errorf("%s: %q does not contain %q", tc.name, r.PVCTemplateDiff, substring)
 			}
 		}
 		if drift := resource.ImmutableDrift(p.StatefulSet, requireStatefulSet(t, r)); drift != "" {
@@ -316,13 +316,13 @@ func TestImageOfARelease(t *testing.T) {
 	}
 }
 
-func TestRemovedClassChangesClaimTemplate(t *testing.T) {
+func TestRemovedClassChangesPVCTemplate(t *testing.T) {
 	for _, class := range []string{"fsat", ""} {
 		c := defaultInputs().Cluster
 		c.Spec.Storage.StorageClassName = &class
 		live := resource.LiveState{StatefulSet: requireStatefulSet(t, renderer.Render(c, resource.LiveState{}))}
 		c.Spec.Storage.StorageClassName = nil
-		if diff := renderer.Render(c, live).ClaimTemplateDiff; !strings.Contains(diff, "storageClassName is none") {
+		if diff := renderer.Render(c, live).PVCTemplateDiff; !strings.Contains(diff, "storageClassName is none") {
 			t.Errorf("after the class %q was removed, the difference is %q", class, diff)
 		}
 	}

@@ -36,7 +36,7 @@ func StatefulSet(in Inputs) *appsv1.StatefulSet {
 				WhenDeleted: appsv1.RetainPersistentVolumeClaimRetentionPolicyType,
 				WhenScaled:  appsv1.RetainPersistentVolumeClaimRetentionPolicyType,
 			},
-			VolumeClaimTemplates: withRequestedClass(buildClaimTemplates(in)),
+			VolumeClaimTemplates: withRequestedClass(buildPVCTemplates(in)),
 			Template:             buildPodTemplate(in),
 		},
 	})
@@ -49,10 +49,10 @@ func WithReplicas(sts *appsv1.StatefulSet, replicas int32) *appsv1.StatefulSet {
 	return setAppliedHash(resized)
 }
 
-// WithNewClaimTemplates returns a copy of a rendered StatefulSet with the claim templates that a new one would get.
-func WithNewClaimTemplates(sts *appsv1.StatefulSet, c *v1alpha1.EtcdCluster) *appsv1.StatefulSet {
+// WithNewPVCTemplates returns a copy of a rendered StatefulSet with the claim templates that a new one would get.
+func WithNewPVCTemplates(sts *appsv1.StatefulSet, c *v1alpha1.EtcdCluster) *appsv1.StatefulSet {
 	next := sts.DeepCopy()
-	next.Spec.VolumeClaimTemplates = withRequestedClass(buildClaimTemplates(Inputs{Cluster: c}))
+	next.Spec.VolumeClaimTemplates = withRequestedClass(buildPVCTemplates(Inputs{Cluster: c}))
 	return next
 }
 
@@ -65,13 +65,13 @@ func annotateFormerPods(sts *appsv1.StatefulSet, pods []string) {
 	}
 }
 
-// buildClaimTemplates returns the volume claim templates. They are immutable in a live StatefulSet, so they must
+// buildPVCTemplates returns the volume claim templates. They are immutable in a live StatefulSet, so they must
 // contain nothing that an operator upgrade might change. Of Quorate's labels, they have only the CacheLabels.
-func buildClaimTemplates(in Inputs) []corev1.PersistentVolumeClaim {
+func buildPVCTemplates(in Inputs) []corev1.PersistentVolumeClaim {
 	storage := in.Cluster.Spec.Storage
-	claim := corev1.PersistentVolumeClaim{
+	pvc := corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{
-			Name:   ClaimTemplateName(Epoch(in.Cluster)),
+			Name:   PVCTemplateName(Epoch(in.Cluster)),
 			Labels: CacheLabels(in.Cluster.Name),
 		},
 		Spec: corev1.PersistentVolumeClaimSpec{
@@ -83,6 +83,6 @@ func buildClaimTemplates(in Inputs) []corev1.PersistentVolumeClaim {
 			},
 		},
 	}
-	SetCommonMetadata(&claim, in.Cluster)
-	return []corev1.PersistentVolumeClaim{claim}
+	SetCommonMetadata(&pvc, in.Cluster)
+	return []corev1.PersistentVolumeClaim{pvc}
 }

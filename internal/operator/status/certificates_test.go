@@ -9,9 +9,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// TestLostAuthorityIsBeingReplaced verifies that CertificatesValid describes the rotation that replaces lost CAs,
+// TestLostCAIsBeingReplaced verifies that CertificatesValid describes the rotation that replaces lost CAs,
 // including the deadline for clients. Ready does not mention the lost CAs during that time.
-func TestLostAuthorityIsBeingReplaced(t *testing.T) {
+func TestLostCAIsBeingReplaced(t *testing.T) {
 	const deadline = "2026-12-27T02:00:00Z"
 	for r, want := range map[state.Rotation]string{
 		{Name: "one", Stage: state.RotationNotStarted}:                          "See condition Ready.",

@@ -83,8 +83,8 @@ func TestQuorumCountsVotersOnNewPVCs(t *testing.T) {
 	}
 }
 
-// TestPauseHidesNoLostAuthority verifies that a lost CA sets Stalled even while the cluster is paused.
-func TestPauseHidesNoLostAuthority(t *testing.T) {
+// TestPauseHidesNoLostCA verifies that a lost CA sets Stalled even while the cluster is paused.
+func TestPauseHidesNoLostCA(t *testing.T) {
 	v := View{Decision: plan.Decision{Outcome: plan.OutcomeWait, Reason: reason.Paused}, Observation: state.Observation{
 		Record:       state.Record{ClusterID: 0xc1},
 		Etcd:         state.EtcdView{QuorumReadOK: true, ClusterID: 0xc1},
