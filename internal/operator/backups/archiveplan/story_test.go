@@ -70,7 +70,8 @@ func (s *story) apply(key, value string) {
 		"off": &s.Enabled, "no-certificate": &s.HasCertificate, "no-agents": &s.AgentsAnswer, "rewound": &s.Rewound, "empty": &s.StartedEmpty,
 		"predecessor": &s.HasPredecessor, "unchecked": &s.SchedulePlan.StoreCheck.ScopeChanged, "immediate": &s.SchedulePlan.Schedule.Immediate,
 		"fenced":    &s.SchedulePlan.Cluster.Fenced,
-		"suspended": &s.SchedulePlan.Schedule.Suspended, "hibernated": &s.SchedulePlan.Cluster.Hibernated, "ended": &s.Job.Ended, "silent": &s.silent, "stalled": &s.stalled,
+		"suspended": &s.SchedulePlan.Schedule.Suspended, "hibernated": &s.SchedulePlan.Cluster.Hibernated, "ended": &s.Job.Ended,
+		"silent": &s.silent, "stalled": &s.stalled,
 		"hibernating": &s.Hibernating,
 	}
 	texts := map[string]*string{
