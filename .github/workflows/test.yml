@@ -15,7 +15,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [test, lint, test-unit, test-simulator, test-race, test-manifests, test-stores, test-page, test-lines, test-api, test-api-oldest, test-release]
+        target: [test, lint, test-unit, test-demo, test-simulator, test-race, test-manifests, test-stores, test-page, test-lines, test-api, test-api-oldest,
+          test-release]
     runs-on: ubuntu-24.04
     steps:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1

@@ -114,20 +114,26 @@ embedded-member: ## Build the member with another etcd release for the embedded 
 embedded-store: dist/versitygw
 	@mkdir -p $(embedded_images) && ln -sf "$(CURDIR)/$<" $(embedded_images)/e2e-versitygw:e2e
 
-# The demo also replaces a member that has lost its volume.
 embedded_tests := Create|PodDeleted|Scale|ConfigChange|RestoreFromVolume
 embedded_test_state := dist/cluster-test
 embedded_test_down := $(embedded_bin)/quorate-cluster --state $(embedded_test_state) down
+embedded_test_kubectl := $(embedded_bin)/kubectl --kubeconfig $(embedded_test_state)/kubeconfig
 
-# The tests use a separate Kubernetes, so that they do not disturb the user's demo. The demo installs Quorate, and is the first test.
+# The tests use a separate Kubernetes, so that they do not disturb the user's demo.
+.PHONY: test-demo
+test-demo: embedded-binaries ## Run the demo on a temporary embedded Kubernetes
+	@$(embedded_test_down); trap '$(embedded_test_down)' EXIT; $(MAKE) demo CLUSTER=embedded EMBEDDED_STATE=$(embedded_test_state)
+
 # The default tests use neither the plugin nor the S3 server, so those are built only with RUN.
 .PHONY: test-embedded
-test-embedded: $(gotestsum) embedded-binaries embedded-images $(if $(RUN),bin/kubectl-quorate embedded-store) ## Run the demo and end-to-end tests on an embedded Kubernetes; to select tests: RUN=TestHibernate
+test-embedded: $(gotestsum) embedded-binaries embedded-images $(if $(RUN),bin/kubectl-quorate embedded-store) ## Run end-to-end tests on an embedded Kubernetes; to select tests: RUN=TestHibernate
 	@go build $(embedded_flags) -o $(embedded_images)/e2e-client:e2e ./test/e2e/client
 	@ln -sf ../etcd $(embedded_images)/e2e-etcd:e2e
 	@GOWORK=off go -C test/linearizability build -o /dev/null .
-	@$(embedded_test_down); trap '$(embedded_test_down)' EXIT; echo "running make demo; its output is in dist/demo.log"; \
-		$(MAKE) demo CLUSTER=embedded EMBEDDED_STATE=$(embedded_test_state) &>dist/demo.log || { cat dist/demo.log; exit 1; }; \
+	@$(embedded_test_down); trap '$(embedded_test_down)' EXIT; \
+		$(MAKE) embedded-up EMBEDDED_STATE=$(embedded_test_state); \
+		$(embedded_test_kubectl) apply -k config/default >/dev/null; \
+		$(embedded_test_kubectl) -n quorate-system rollout status deployment/quorate-operator --timeout 120s; \
 		E2E_KUBECONFIG="$(CURDIR)/$(embedded_test_state)/kubeconfig" GOTESTSUM_FORMAT=testname \
 		$(GOTEST) -tags $(base_tags),e2e ./test/e2e -short -count=1 -timeout 20m -parallel $(E2E_PARALLEL) -run '$(or $(RUN),^Test($(embedded_tests))$$)'
 

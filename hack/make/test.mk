@@ -23,25 +23,45 @@ test: linux-check ## Run the short unit tests, the core API tests, and end-to-en
 	@$(call run_stages,test-short "test-api-core | test-embedded")
 
 .PHONY: test-ci
-test-ci: ## Run CI's additional stages: linters, API tests, simulator, the page in a browser, the promises on real kubelets; needs root
-	@$(call run_stages,lint test-api-short test-crds-oldest test-simulator-short test-fleet-short test-page test-kubernetes-storage \
+test-ci: ## Run CI's additional stages: linters, slow tests, API tests, simulator, the page in a browser, the promises on real kubelets; needs root
+	@$(call run_stages,lint test-slow test-api-short test-crds-oldest test-simulator-short test-fleet-short test-page test-kubernetes-storage \
 		test-embedded-nodes e2e-promises)
 
 # The stages on the left of the | mostly wait for Kubernetes, so those on the right run at the same time.
 .PHONY: test-all
 test-all: ## Run every stage at full length; needs root
-	@$(call run_stages,test-programs lint test-simulator test-race test-unit test-fleet test-page test-embedded test-embedded-nodes test-robustness test-move \
-		test-applications "test-docs e2e-serial | test-api test-api-oldest test-manifests test-stores test-kubernetes-storage test-lines test-release" e2e-parallel)
+	@$(call run_stages,test-programs lint test-simulator test-race test-unit test-fleet test-page test-demo test-embedded test-embedded-nodes \
+		test-robustness test-move test-applications \
+		"test-docs e2e-serial | test-api test-api-oldest test-manifests test-stores test-kubernetes-storage test-lines test-release" e2e-parallel)
 
 # Binaries that concurrent stages would otherwise build or install twice.
 .PHONY: test-programs
 test-programs: local-machine $(gotestsum) bin/helm prometheus chromium patroni local-binaries store-servers images
 
+# test-short omits these tests and packages, and test-slow runs them. A name selects the tests of that name in all packages.
+# The main path of each promise in docs/promises.md keeps a test in `make test`, so only the slow half of TestHonestWorkloads is here.
+slow_tests := RestoreKilledAtEachChange|SurviveKilledAtEachChange|SurviveInPlaceKilledAtEachChange|JoinKilledAtAnyTime
+slow_tests := $(slow_tests)|JoinByALargeDatabase|JoinByALargeDatabaseThatLoadsQuickly|EveryMethodIsBounded|OldWatch|TimeShare
+slow_tests := $(slow_tests)|UndoAtEveryStep|KillUndo|Failures|BackupYields|ArchiveReloadsSecrets|UnresponsiveServer
+slow_tests := $(slow_tests)|EveryKindRoundTrips|UnknownFieldIsNeverLost
+slow_pattern = ^Test($(slow_tests))$$|^TestHonestWorkloads$$/^aged$$
+slow_packages := ./test/answers ./test/bench
+
 # The longest packages start first. They often wait, so there are two more packages at a time than there are processors.
+longest_packages := ./internal/member ./internal/backup/archiver ./internal/plugin/commands/importer ./internal/operator/plan
+short_packages = $$(go list $(longest_packages) ./... ./api/... | grep -vxF "$$(go list $(slow_packages))")
+short_gotest = $(throughput) $(GOTEST) -short -timeout 20m -p $$(($$(nproc) + 2))
+
 .PHONY: test-short
-test-short: $(gotestsum) ## Run the unit tests with -short
-	@$(throughput) $(GOTEST) -short -timeout 20m -p $$(($$(nproc) + 2)) ./internal/member ./internal/operator/plan ./... ./api/...
+test-short: $(gotestsum) ## Run the unit tests with -short, except the slow ones
+	@$(short_gotest) -skip '$(slow_pattern)' $(short_packages)
+
+.PHONY: test-slow
+test-slow: $(gotestsum) ## Run the unit tests that test-short omits, with -short, and then the demo
+	@$(short_gotest) -run '$(slow_pattern)' $(short_packages)
+	@$(short_gotest) $(slow_packages)
 	@cd hack/cluster && GOWORK=off $(GOTEST) -short ./internal/...
+	@$(MAKE) test-demo
 
 .PHONY: test-unit
 test-unit: $(gotestsum) ## Run the unit tests at full length
