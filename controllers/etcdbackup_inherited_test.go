@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/timeline"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -86,7 +86,7 @@ func TestInheritedBackup(t *testing.T) {
 	c := b.wantJobArg(resource.EraseJobName(original.Name), fmt.Sprintf(`"ownerUID":%q`, original.UID))
 	for _, c := range []corev1.Container{c, job.Spec.Template.Spec.Containers[0]} {
 		if !slices.Contains(c.Env, corev1.EnvVar{Name: backupformat.EnvJobNamespace, Value: original.Namespace}) {
-			t.Errorf("container %s is not fenced: %v", c.Name, c.Env)
+			t.Errorf("container %s has no guard against copies: %v", c.Name, c.Env)
 		}
 	}
 }
@@ -112,7 +112,7 @@ func TestScheduleRenamesLateBackup(t *testing.T) {
 	s.createStoreSecret()
 	b.wantBackupCondition(v1alpha1.ConditionFailed, metav1.ConditionTrue, "TooLate", "")
 	s.settleSchedule()
-	name := schedule.Name("often", s.now)
+	name := timetable.Name("often", s.now)
 	s.wantBackups(name)
 	s.backupFixtureFor(name).wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
 }

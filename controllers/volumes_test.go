@@ -99,8 +99,8 @@ func TestSizeBelowVolumes(t *testing.T) {
 	c.Spec.Storage.Size.Set(1 << 30)
 	update(t, c)
 	_, observed := f.observeCluster()
-	if o := observed.Observation; observed.Desired.StorageSize != 1<<30 || o.ClaimTemplateDiff != "" || o.Template.Changes.Any() {
-		t.Errorf("size %d: PVC template %q, pod template %q", observed.Desired.StorageSize, o.ClaimTemplateDiff, o.Template.Changes)
+	if o := observed.Observation; observed.Desired.StorageSize != 1<<30 || o.PVCTemplateDiff != "" || o.Template.Changes.Any() {
+		t.Errorf("size %d: PVC template %q, pod template %q", observed.Desired.StorageSize, o.PVCTemplateDiff, o.Template.Changes)
 	}
 }
 

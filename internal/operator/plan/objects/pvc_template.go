@@ -14,7 +14,7 @@ import (
 // differs from the spec. It does not run while the pod template is outdated, so that it cannot apply a spec change
 // that was rejected.
 func UpdatePVCTemplate(c *state.Cluster) *decision.Decision {
-	if !c.IsFormed() || c.ClaimTemplateDiff == "" || c.StatefulSetReplicas == state.NoStatefulSet || c.Template.Changes.Any() {
+	if !c.IsFormed() || c.PVCTemplateDiff == "" || c.StatefulSetReplicas == state.NoStatefulSet || c.Template.Changes.Any() {
 		return nil
 	}
 	if c.IsOverridden(state.KindStatefulSet) {
@@ -27,7 +27,7 @@ func UpdatePVCTemplate(c *state.Cluster) *decision.Decision {
 		return nil // The larger size was rejected, so a new member would get no volume at all.
 	}
 	return decision.Act(action.RecreateStatefulSet{Optional: true}, reason.UpdatingObjects,
-		fmt.Sprintf("Recreating the StatefulSet, without restarting its pods, so that new volumes follow the spec: %s.", c.ClaimTemplateDiff))
+		fmt.Sprintf("Recreating the StatefulSet, without restarting its pods, so that new volumes follow the spec: %s.", c.PVCTemplateDiff))
 }
 
 // hasPVCOfOtherClass reports whether a PVC's StorageClass differs from the spec. Moving to another class is also the
@@ -39,9 +39,9 @@ func hasPVCOfOtherClass(c *state.Cluster) bool {
 // ReportOutdatedPVCTemplate reports that new volumes do not match the spec, because the API server rejects the
 // recreation of the StatefulSet.
 func ReportOutdatedPVCTemplate(c *state.Cluster) *decision.Decision {
-	if c.ClaimTemplateDiff == "" {
+	if c.PVCTemplateDiff == "" {
 		return nil
 	}
 	return decision.ReportRejection(c, action.RecreateStatefulSet{},
-		fmt.Sprintf("The StatefulSet cannot be recreated, so new volumes do not follow the spec (%s)", c.ClaimTemplateDiff))
+		fmt.Sprintf("The StatefulSet cannot be recreated, so new volumes do not follow the spec (%s)", c.PVCTemplateDiff))
 }

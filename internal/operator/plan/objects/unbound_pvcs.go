@@ -20,11 +20,11 @@ func RecreateUnboundPVCs(c *state.Cluster) *decision.Decision {
 	stuck := list.Filter(c.InitialMembers(), func(m state.Member) bool {
 		return m.Problem != nil && !m.Problem.Transient && (m.PVC == nil || m.PVC.NeverBound && !m.PVC.Deleting)
 	})
-	if len(stuck) > 0 && c.ClaimTemplateDiff != "" {
+	if len(stuck) > 0 && c.PVCTemplateDiff != "" {
 		recreate := action.RecreateStatefulSet{Optional: true}
 		switch failure := c.RejectedActions[action.Describe(recreate).Name]; {
 		case !failure.Failed():
-			return decision.Act(recreate, reason.Creating, fmt.Sprintf("Recreating the StatefulSet, so that new volumes follow the spec: %s.", c.ClaimTemplateDiff))
+			return decision.Act(recreate, reason.Creating, fmt.Sprintf("Recreating the StatefulSet, so that new volumes follow the spec: %s.", c.PVCTemplateDiff))
 		case failure.Cause != state.CauseOverridden: // An overridden template is as close to the spec as it can be.
 			return ReportOutdatedPVCTemplate(c)
 		}

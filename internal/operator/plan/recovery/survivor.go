@@ -17,7 +17,7 @@ import (
 // RecoverFromSurvivor rebuilds a cluster that has lost its quorum from one of its members.
 //
 // The recovery starts only when every member is reachable, is proven lost, or is declared lost by the user. The
-// survivor forces a new cluster only after the lost members are fenced. lifecycle.AdoptExistingData records its new timeline, and
+// survivor forces a new cluster only after the lost members are deleted. lifecycle.AdoptExistingData records its new timeline, and
 // the membership rules grow the single-member cluster back to its size.
 func RecoverFromSurvivor(c *state.Cluster) *decision.Decision {
 	if !c.IsFormed() || c.Etcd.QuorumReadOK && !c.HasQuorum() {
@@ -233,7 +233,7 @@ func cancelUnneededRecovery(c *state.Cluster, record *state.RestoreRecord) *deci
 	return cancelRecovery(c, record, cause, "")
 }
 
-// forceNewCluster halts the members with data, chooses the one with the most complete log, fences the lost members,
+// forceNewCluster halts the members with data, chooses the one with the most complete log, deletes the lost members,
 // and then makes the chosen member a new cluster.
 func forceNewCluster(c *state.Cluster, record *state.RestoreRecord, survey memberSurvey) *decision.Decision {
 	if haltedEarlier := haltedMembers(c, record.UID); len(haltedEarlier) > 0 {

@@ -49,7 +49,7 @@ func (s *State) observe(live bool) state.Observation {
 	if s.sts.absent {
 		o.StatefulSetReplicas, o.Objects[0].State = state.NoStatefulSet, state.ObjectMissing
 	} else if s.sts.size != s.spec.size || s.spec.class != 0 && s.sts.class != s.spec.class {
-		o.ClaimTemplateDiff = "the claim template differs"
+		o.PVCTemplateDiff = "the claim template differs"
 	}
 	o.Template.DesiredHash = revisions[s.spec.config]
 	if !s.sts.absent && s.sts.config != s.spec.config {

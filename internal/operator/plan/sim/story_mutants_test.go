@@ -125,7 +125,7 @@ var storyMutants = []mutant{
 		"survivor", "DeleteLostMember demo-4"},
 	{"deletes-a-bound-claim", "objects/unbound_pvcs.go",
 		`m.PVC.NeverBound`, `(m.PVC.NeverBound || planted("deletes-a-bound-claim"))`,
-		"unbound_claims", "DeleteUnboundClaim demo-0"},
+		"unbound_pvcs", "DeleteUnboundClaim demo-0"},
 	{"deletes-claims-for-ever", "membership/displaced_by_empty_volume.go",
 		`ageDifference <= startWindowSeconds`, `(ageDifference <= startWindowSeconds || planted("deletes-claims-for-ever"))`,
 		"displacement", "DeleteEmptyClaim"},

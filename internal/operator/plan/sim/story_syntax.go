@@ -122,9 +122,9 @@ func (s *Story) clusterKeywords() keywords {
 		"defragment": s.setDefragmentation,             // percent/MiB/seconds, or off
 		"quota":      withParsed(func(mib int64) { o.Template.QuotaBytes = mib << 20 }),
 		"newQuota":   withParsed(func(mib int64) { d.NewVolumeQuota = mib << 20 }),
-		"class":      oneOf(storageClasses[:], func(c uint8) { spec.class, o.ClaimTemplateDiff = c, "storageClassName is "+storageClasses[c] }),
+		"class":      oneOf(storageClasses[:], func(c uint8) { spec.class, o.PVCTemplateDiff = c, "storageClassName is "+storageClasses[c] }),
 		"size": withParsed(func(bytes int64) { // in bytes, a multiple of 1 GiB
-			spec.size, o.ClaimTemplateDiff = uint8(bytes/gib), fmt.Sprint("storage.size is ", bytes)
+			spec.size, o.PVCTemplateDiff = uint8(bytes/gib), fmt.Sprint("storage.size is ", bytes)
 		}),
 		"keep":    &d.KeepEvictedMembers,                                   // spec.maintenance.nodeDrain.policy is Wait
 		"toLabel": func(pvcs string) { o.PVCsToLabel = splitCommas(pvcs) }, // PVCs without the current spec.commonMetadata

@@ -19,7 +19,7 @@ const (
 	// VerdictHasData means that the agent answers and has data of this cluster.
 	VerdictHasData
 	// VerdictLost means that the member can never run on its remaining data again. That data may still include a
-	// readable database; see IntactDatabase. The member must be fenced before the cluster is recovered from a survivor.
+	// readable database; see IntactDatabase. The member must be deleted before the cluster is recovered from a survivor.
 	VerdictLost
 	// VerdictNew means that the volume was created after the loss, but no agent has confirmed yet that it is empty.
 	VerdictNew

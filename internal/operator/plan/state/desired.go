@@ -39,7 +39,7 @@ type Desired struct {
 	Hibernated bool
 	// Supervised is true if the user must approve each restart of a serving member.
 	Supervised bool
-	// ApprovedRestart is the value of the annotation etcd.quorate.dev/approve. See plan.Approval.
+	// ApprovedRestart is the value of the annotation etcd.quorate.dev/approve. See decision.Approval.
 	ApprovedRestart string
 	// Request is the annotation etcd.quorate.dev/request.
 	Request Request

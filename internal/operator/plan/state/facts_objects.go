@@ -92,7 +92,7 @@ func (c *Cluster) AttainableSize() int {
 
 // HasWrongStorageClass reports whether a PVC's StorageClass differs from the spec, and a new PVC would get the right one.
 func (c *Cluster) HasWrongStorageClass(m Member) bool {
-	return c.ClaimTemplateDiff == "" && m.PVC != nil && !m.PVC.Deleting && !c.AcceptsStorageClass(m.PVC.StorageClass)
+	return c.PVCTemplateDiff == "" && m.PVC != nil && !m.PVC.Deleting && !c.AcceptsStorageClass(m.PVC.StorageClass)
 }
 
 // SmallestPVCSize returns the smallest storage request of a member's PVC in bytes, or zero if there is no PVC.

@@ -31,9 +31,9 @@ type Observation struct {
 	Members []Member
 	// StatefulSetReplicas is spec.replicas of the StatefulSet, or NoStatefulSet if it does not exist.
 	StatefulSetReplicas int
-	// ClaimTemplateDiff describes how the StatefulSet's volume claim template differs from the spec. It is empty if
+	// PVCTemplateDiff describes how the StatefulSet's volume claim template differs from the spec. It is empty if
 	// they match.
-	ClaimTemplateDiff string
+	PVCTemplateDiff string
 	// Etcd is the result of a linearizable read of the member list.
 	Etcd EtcdView
 	// Template compares the StatefulSet's pod template with the spec.

@@ -1,359 +1,152 @@
 package importer
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"hash/crc32"
+	"slices"
+	"strings"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
-	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/backup/external"
-	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/lib/oldnames"
-	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
-// pollInterval is short, because writes pause during most waits.
-const pollInterval = 100 * time.Millisecond
+// importOptions holds the arguments of the import command.
+type importOptions struct {
+	// Exactly one of statefulSet, secret and from names the source.
+	statefulSet, secret, from string
+	endpoints                 []string
+	credentials               credentialOptions
+	image                     string
 
-// move is one run of the command.
-type move struct {
-	sess    *session.Session
-	options importOptions
+	into, file string
+	metadata   v1alpha1.Metadata
+	userID     int64
 
-	old oldEtcd
-	// secret has the endpoints and credentials with which the operator's Job reads the source.
-	secret external.Secret
-	// workload is nil for an external source, and relay for all others.
-	workload *workload
-	relay    *relay
-
-	// manifest is the cluster as the user asked for it. With --into or --undo, it may have only a name, or not even that.
-	manifest *v1alpha1.EtcdCluster
-	// fileHash is zero without -f.
-	fileHash uint32
-	// target is nil unless the new cluster exists, and belongs to an unfinished move from this source.
-	target *v1alpha1.EtcdCluster
-	record record
-	// oldNames is zero unless a cluster with the name in manifest has replaced this StatefulSet.
-	oldNames oldnames.Record
-
-	// abandoned are the fences that --undo lifts if there is no record. It has asked about only these.
-	abandoned []etcd.Fence
-
-	// The other fields are what this run has done. A later run does it again.
-	hasCreated, isConfirmed, hasVerifiedSource, hasStoppedSource, hasRequestedUndo bool
-	// changedServices lets a run restore what it has changed just after a concurrent undo has removed the claim.
-	changedServices []savedService
-	// mayCancelFenced is false for a run that was still at its question when another one fenced the source.
-	mayCancelFenced bool
+	prepare, undo, sourceStopped, printOldNames bool
+	pauseLimit, timeout                         time.Duration
+	confirmation                                session.ConfirmOptions
+	// command is the command line that continues this import.
+	command string
 }
 
-func (m *move) close(ctx context.Context) {
-	m.old.close()
-	if m.relay != nil {
-		m.relay.stop(ctx)
-	}
-}
-
-func (m *move) run(ctx context.Context) error {
-	if err := m.load(ctx); err != nil {
-		return err
-	}
-	m.mayCancelFenced = m.options.undo || m.record.isFenced()
-	switch {
-	case m.options.printOldNames:
-		return m.printOldNames(ctx)
-	case m.record.Source == "" && m.hasUnopenedClaim(): // A cluster has the name of the deleted target.
-		return exit.Errorf(exit.Stalled, "EtcdCluster %s does not serve the copy of %s, so nothing was done. If it is starting on the kept volumes, "+
-			"wait, and repeat the command. See %s", m.manifest.Name, m.old.name, output.DocsURL(guide+"#start-on-the-kept-volumes"))
-	case m.options.undo:
-		return m.undo(ctx)
-	case m.target == nil && (m.oldNames.UID != "" || m.workload != nil && m.workload.claim.Open && m.workload.claim.isFor(m.sess, m.manifest.Name)):
-		return m.repair(ctx)
-	case m.record.Source == "" && m.options.sourceStopped:
-		return m.explainNothingStopped()
-	case m.record.Source == "":
-		return m.advance(ctx)
-	}
-	return m.continueMove(ctx)
-}
-
-func (m *move) explainNothingStopped() error {
-	return exit.UsageErrorf("no move to %s waits for the old etcd to stop, so nothing was done. Remove --source-stopped", m.manifest.Name)
-}
-
-// continueMove goes on from what an earlier run has left. If that cannot be used, it cleans up and starts again.
-func (m *move) continueMove(ctx context.Context) error {
-	switch c := m.ownClaim(); {
-	case m.options.confirmation.DryRun || m.options.prepare && m.record.isFenced():
-		m.sess.PrintLinef(m.sess.Out, "The move to %s has already begun, and nothing was done.\n%s", m.manifest.Name, m.adviseNextRun())
-		return nil
-	case m.options.sourceStopped && (!m.record.isSwitching() || m.record.Canceled):
-		return m.explainNothingStopped()
-	case m.target == nil, m.record.Canceled, c.Canceled && !m.hasRecreatedTarget(), m.hasUselessRehearsal():
-		if _, err := m.rollBack(ctx); err != nil {
-			return exit.Errorf(exitCode(ctx, err), "%w", m.explainRollBack(err))
+// NewCommand returns the command `kubectl quorate import`.
+func NewCommand(sess *session.Session) *cobra.Command {
+	cmd, options := newCommand()
+	cmd.PersistentPreRunE = func(cmd *cobra.Command, args []string) error { // This replaces the root's hook.
+		if sess.EtcdPasswordFile != "" {
+			return exit.UsageErrorf("--etcd-password-file does not apply: the operator reads the old etcd too. Use --etcd-password-secret")
 		}
-	case c.Undoing: // That undo has failed or was killed, before it did anything final.
-		if err := m.resume(ctx); err != nil {
+		return cmd.Root().PersistentPreRunE(cmd, args)
+	}
+	cmd.RunE = sess.RunE(func(ctx context.Context, args []string) error { return runImport(ctx, sess, cmd, options, args) })
+	return cmd
+}
+
+func newCommand() (*cobra.Command, *importOptions) {
+	cmd, o := &cobra.Command{
+		Use:   "import (STATEFULSET --into NAME | --external SECRET -f FILE | --from [CONTEXT/]NAMESPACE/NAME -f FILE)",
+		Short: "Move a running etcd, such as a Bitnami chart release, into a new cluster",
+		Long: `Move a running etcd into a new cluster, with its keys, revisions, leases, users and passwords.
+
+The command creates the cluster, rehearses the copy, shows the expected pause of writes, and asks. Then it stops the
+writes of the old etcd, copies it again, stops it, and lets the new cluster accept writes. Reads continue. If the
+command is killed, repeat it to continue, or add --undo to return to the old etcd.
+
+STATEFULSET is an etcd in this namespace. Its Services will lead to the new cluster, and its volumes are kept. The root
+password is read from the Secret of the Bitnami chart, or from --etcd-password-secret. If Helm or another tool later
+starts the old etcd again or resets its Services, repeat the command to repair that.
+
+--external takes any etcd that pods can reach. The Secret has the key endpoints, and as needed ca.crt, tls.crt, tls.key,
+username and password. You redirect the applications and stop that etcd when the command asks for it.
+
+--from takes a cluster that Quorate runs in another namespace or Kubernetes, and hibernates it.`,
+		Example: `  kubectl quorate import my-release-etcd --into demo
+  kubectl quorate import my-release-etcd --into demo --undo
+  kubectl quorate import my-release-etcd --into demo --print-old-names | kubectl apply -f -
+  kubectl quorate import --external old-etcd -f cluster.yaml
+  kubectl quorate import --from staging/demo -f cluster.yaml`,
+		Args: session.MaxArgs(1),
+	}, &importOptions{}
+	flags := cmd.Flags()
+	flags.StringVar(&o.into, "into", "", "name of the new cluster, which will resemble the StatefulSet")
+	flags.StringVarP(&o.file, "filename", "f", "", "file with the new EtcdCluster, or - for stdin")
+	flags.StringVar(&o.secret, "external", "", "`SECRET` with the endpoints and credentials of the old etcd")
+	flags.StringVar(&o.from, "from", "", "EtcdCluster to move, as `[CONTEXT/]NAMESPACE/NAME`")
+	flags.StringSliceVar(&o.endpoints, "endpoints", nil, "with --from: `URLS` at which the new pods reach the old members")
+	flags.BoolVar(&o.prepare, "prepare", false, "stop after the rehearsal; the old etcd is not changed")
+	flags.BoolVar(&o.undo, "undo", false, "delete the new cluster unless it has accepted writes, and return to the old etcd")
+	flags.BoolVar(&o.sourceStopped, "source-stopped", false, "with --external: confirm that you have stopped every member of the old etcd")
+	flags.BoolVar(&o.printOldNames, "print-old-names", false, "after a move: only print a manifest with the redirected Services of the old etcd")
+	flags.DurationVar(&o.pauseLimit, "pause-limit", 0, "cancel if the last copy takes longer; by default three times the expected pause, at least 2m")
+	flags.DurationVar(&o.timeout, "timeout", 0, "how long to wait for each other step, such as 5m; 0 means no limit")
+	flags.StringVar(&o.image, "image", "", "with --external: image of the pod that connects to the old etcd; by default the operator's backup image")
+	flags.StringToStringVar(&o.metadata.Labels, "labels", nil, "with --into: labels for all new objects, such as team=a,tier=db")
+	flags.StringToStringVar(&o.metadata.Annotations, "annotations", nil, "with --into: annotations for all new objects")
+	flags.Int64Var(&o.userID, "run-as-user", 0, "with --into: user ID of all new pods; defaults to 65532, unless the platform assigned that of the old etcd")
+	o.credentials.addFlags(flags)
+	o.confirmation.AddFlags(flags)
+	return cmd, o
+}
+
+func runImport(ctx context.Context, sess *session.Session, cmd *cobra.Command, o *importOptions, args []string) (err error) {
+	if len(args) > 0 {
+		if o.statefulSet, err = session.StatefulSets.ParseName(args[0]); err != nil {
 			return err
 		}
 	}
-	return m.advance(ctx)
-}
-
-// load reads the manifest, the source's objects and the state of an earlier run. It does not connect to etcd.
-func (m *move) load(ctx context.Context) (err error) {
-	m.manifest = &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: m.sess.Namespace, Name: m.options.into}}
-	if m.options.file != "" {
-		if m.manifest, err = readCluster(m.sess, m.options.file); err != nil {
-			return exit.UsageErrorf("read %s: %w", m.options.file, err)
-		}
-		text, _ := json.Marshal(m.manifest) // Kubernetes' types can always be encoded.
-		m.fileHash = crc32.ChecksumIEEE(text)
-	}
-	m.old.undoCommand = m.options.command + " --undo"
-	if err := m.loadOldNames(ctx); err != nil || m.options.printOldNames && m.oldNames.UID != "" {
+	if err := o.validate(cmd.Flags()); err != nil {
 		return err
 	}
-	if m.options.secret != "" {
-		err = m.loadExternal(ctx)
-	} else {
-		err = m.loadWorkload(ctx)
-	}
-	if err != nil {
-		return err
-	}
-	if err = m.loadRecord(ctx); err == nil {
-		err = m.rebuildOldNames(ctx)
-	}
-	if o := &m.options; o.into+o.file == "" && o.statefulSet != "" { // --undo needs neither flag, but its advice to continue does.
-		o.command += " --into " + m.manifest.Name
-	} else if o.into+o.file == "" {
-		o.command += " -f FILE"
-	}
-	return err
+	o.command = formatCommand(args, cmd.LocalFlags())
+	m := &move{sess: sess, options: *o}
+	defer m.close(ctx)
+	return m.run(ctx)
 }
 
-// hasUselessRehearsal reports whether the rehearsal of an earlier run has failed, or was for another manifest.
-func (m *move) hasUselessRehearsal() bool {
-	if m.target == nil || m.record.isFenced() {
-		return false
+func (o *importOptions) validate(flags *pflag.FlagSet) error {
+	switch sources := slices.DeleteFunc([]string{o.statefulSet, o.secret, o.from}, func(s string) bool { return s == "" }); {
+	case len(sources) != 1:
+		return exit.UsageErrorf("specify either the StatefulSet that runs the old etcd, --external SECRET or --from NAMESPACE/NAME. " +
+			"Run `kubectl get statefulsets` to list the StatefulSets")
+	case o.into != "" && (o.file != "" || o.statefulSet == ""), o.into == "" && o.file == "" && !o.undo:
+		return exit.UsageErrorf("describe the new cluster with -f FILE or, for a StatefulSet, with --into NAME")
+	case len(slices.DeleteFunc([]bool{o.prepare, o.undo, o.sourceStopped, o.printOldNames}, func(isSet bool) bool { return !isSet })) > 1:
+		return exit.UsageErrorf("specify only one of --prepare, --undo, --source-stopped and --print-old-names")
 	}
-	stalled := etcdcluster.FindTrueCondition(m.target.Status.Conditions, v1alpha1.ConditionStalled)
-	return stalled != nil && stalled.Reason == string(reason.MoveFailed) || m.fileHash != 0 && m.fileHash != m.record.FileHash
-}
-
-// step changes one thing, or waits for it. It reports whether the run ends with it.
-type step func(context.Context) (isLast bool, _ error)
-
-// then returns a step after which the run continues.
-func then(run func(context.Context) error) step {
-	return func(ctx context.Context) (bool, error) { return false, run(ctx) }
-}
-
-// The errors of a run that another one has overtaken.
-var (
-	errCanceled  = exit.Errorf(exit.Failed, "another command has canceled this move")
-	errContinued = exit.Errorf(exit.Stalled, "another command has continued this move")
-)
-
-// nextStep decides from the last observation alone.
-func (m *move) nextStep() (step, error) {
-	switch r := m.record; {
-	case r.Source == "":
-		return m.createTarget, nil
-	case m.target == nil:
-		return nil, errTargetGone
-	case isOpening(m.target):
-		return m.finish, nil
-	case r.Canceled || m.ownClaim().Undoing:
-		return nil, errCanceled
-	case !r.isFenced() && !m.isConfirmed:
-		return m.rehearseAndAsk, nil
-	case !r.isFenced():
-		return then(m.fence), nil
-	case !r.isSwitching() && m.status().Revision == 0:
-		return then(m.awaitCopy), nil
-	case !r.isSwitching():
-		return then(m.verifySource), nil
-	}
-	return m.nextSwitchStep(), nil
-}
-
-// nextSwitchStep is nextStep once the target has all data.
-func (m *move) nextSwitchStep() step {
-	switch w := m.workload; {
-	case w != nil && !w.isStopped() && !m.hasVerifiedSource:
-		return then(m.verifySource)
-	case w != nil && (!m.hasStoppedSource || !w.isStopped()):
-		return then(m.stopWorkload)
-	case m.relay != nil && !m.hasStoppedSource:
-		return m.awaitExternalStop
-	}
-	return then(m.open) // If there is no workload, the user has stopped or deleted the source, and confirmed that.
-}
-
-// advance takes all steps that are left.
-func (m *move) advance(ctx context.Context) error {
-	if !m.record.isFenced() {
-		m.old.retrier = m.sess.NewRetrier()
-		if err := m.old.reconnect(ctx); err != nil {
-			return m.withAdvice(ctx, err)
+	for _, rule := range []struct {
+		applies bool
+		cause   string
+		flags   []string
+	}{
+		{o.file == "", "-f FILE describes the new cluster", []string{"labels", "annotations", "run-as-user"}},
+		{o.secret == "", "the Secret of --external has the credentials", []string{"etcd-user", "etcd-password-secret", "tls-secret"}},
+		{o.from == "" || o.credentials.passwordSecret != "", "name an EtcdUser's Secret with --tls-secret, or add --etcd-password-secret", []string{"etcd-user"}},
+		{o.secret != "", "it needs --external", []string{"image"}},
+		{o.from != "", "it needs --from", []string{"endpoints"}},
+	} {
+		if i := slices.IndexFunc(rule.flags, flags.Changed); i >= 0 && !rule.applies {
+			return exit.UsageErrorf("--%s does not apply: %s", rule.flags[i], rule.cause)
 		}
 	}
-	for {
-		next, err := m.nextStep()
-		isLast := false
-		if err == nil {
-			isLast, err = next(ctx)
-		}
-		if err == nil && isLast {
-			return nil
-		}
-		observeErr := m.observe(ctx)
-		if errors.Is(observeErr, errTooLate) { // Another command has completed the move.
-			return m.printLastSteps(ctx, "")
-		}
-		if err = cmp.Or(err, observeErr); err != nil {
-			return m.fail(ctx, err)
-		}
-	}
+	return nil
 }
 
-// fail ends a run. A failure before the switch cancels the move. After that the user decides, unless the source has changed.
-func (m *move) fail(ctx context.Context, err error) error {
-	switch _, canceled := m.nextStep(); {
-	case m.record.Source == "":
-		return err
-	case canceled != nil:
-		m.mayCancelFenced = true
-		return m.cancel(ctx, canceled)
-	case errors.Is(err, errContinued), m.record.isFenced() && !m.mayCancelFenced:
-		return m.withAdvice(ctx, fmt.Errorf("%w. It goes on without this command", errContinued))
-	case exit.Code(err) == exit.NotConfirmed && !m.hasCreated: // The user has prepared it on purpose.
-		return m.withAdvice(ctx, err)
-	case !m.record.isSwitching() || errors.Is(err, errSourceChanged):
-		return m.cancel(ctx, err)
-	}
-	return m.withAdvice(ctx, err)
-}
-
-// observe reads the target and the source's object again.
-func (m *move) observe(ctx context.Context) error {
-	if m.target != nil {
-		if err := m.refresh(ctx); errors.Is(err, errTargetGone) {
-			m.target = nil
-		} else if err != nil {
-			return err
+// formatCommand returns the command line without the flags that apply only to one run.
+func formatCommand(args []string, flags *pflag.FlagSet) string {
+	command := strings.Join(append([]string{"kubectl quorate import"}, args...), " ") + " "
+	flags.VisitAll(func(f *pflag.Flag) {
+		name, value := strings.Replace("--"+f.Name, "--filename", "-f", 1), f.Value.String()
+		if f.Value.Type() != "string" {
+			value = strings.Trim(value, "[]") // pflag prints lists in brackets.
 		}
-	}
-	if m.workload == nil {
-		return nil
-	}
-	return m.workload.reload(ctx)
-}
-
-func (m *move) status() v1alpha1.MoveStatus {
-	return ptr.Deref(m.target.Status.Move, v1alpha1.MoveStatus{})
-}
-
-func (m *move) poll(ctx context.Context, timeout time.Duration, unfinished string, poll session.PollFunc) error {
-	return m.sess.WaitFor(ctx, session.WaitOptions{Wait: true, Timeout: timeout, Interval: pollInterval}, unfinished, poll)
-}
-
-func (m *move) waitForPhase(ctx context.Context, phase v1alpha1.MovePhase, timeout time.Duration, unfinished string) error {
-	var line session.ProgressLine
-	return m.poll(ctx, timeout, unfinished, func(ctx context.Context) (string, bool, error) {
-		if err := m.refresh(ctx); err != nil {
-			return "", false, err
+		if f.Changed && f.Value.Type() != "bool" && f.Name != "timeout" {
+			command += output.FormatFlag(name, value)
 		}
-		progress, status := "", m.status()
-		if phase == v1alpha1.MoveRehearsed && m.record.isFenced() || phase == v1alpha1.MoveFenced && (isOpening(m.target) || m.record.Canceled) {
-			return "", true, nil // Another command is ahead, so the phase may not come again.
-		}
-		if phase == v1alpha1.MoveOpen && status.Phase == "" && m.hasRecreatedTarget() { // Without spec.bootstrap.from, the last phase is not reported.
-			return "", meta.IsStatusConditionTrue(m.target.Status.Conditions, v1alpha1.ConditionReady), nil
-		}
-		switch status.Phase {
-		case phase:
-			return "", phase == v1alpha1.MoveRehearsed || status.Revision > 0, nil
-		case v1alpha1.MoveCopying:
-			progress = line.Format("", m.target.Status.Progress)
-		case v1alpha1.MoveStarting:
-			progress = "Starting the members on the copy."
-		case "", v1alpha1.MovePreparing:
-			progress = etcdcluster.FormatCondition(m.target.Status.Conditions, v1alpha1.ConditionReady)
-		}
-		return progress, false, cmp.Or(etcdcluster.CheckNotPaused(m.target), etcdcluster.CheckNotStalled(m.target))
 	})
+	return strings.TrimSpace(command)
 }
-
-// whileUnchanged runs step, and ends it with errSourceChanged if the source answers that it has changed. step must not use m.old.
-func (m *move) whileUnchanged(ctx context.Context, interval time.Duration, step func(context.Context) error) error {
-	old, r := m.old, m.record
-	if old.etcd == nil {
-		return step(ctx)
-	}
-	old.reconnect = nil // The source may be stopping.
-	ctx, cancel := context.WithCancel(ctx)
-	changed := make(chan error, 1)
-	go func() {
-		defer close(changed)
-		for ctx.Err() == nil {
-			if err := old.checkUnchanged(ctx, r); errors.Is(err, errSourceChanged) {
-				changed <- err
-				cancel()
-			}
-			select {
-			case <-time.After(interval):
-			case <-ctx.Done():
-			}
-		}
-	}()
-	err := step(ctx)
-	cancel()
-	return cmp.Or(<-changed, err)
-}
-
-// withAdvice adds the commands that continue or undo an unfinished move to an error, which may be nil.
-func (m *move) withAdvice(ctx context.Context, err error) error {
-	if err == nil || m.target == nil {
-		return err
-	}
-	return exit.Errorf(exitCode(ctx, err), "%w.\n%s", err, m.adviseNextRun())
-}
-
-func (m *move) adviseNextRun() string {
-	advice := "To continue: " + m.options.command
-	if m.target != nil && isOpening(m.target) || m.ownClaim().Open {
-		return advice
-	}
-	if m.record.isFenced() {
-		advice = "Applications cannot write until you continue or go back.\n" + advice
-	}
-	return advice + "\nTo go back: " + m.old.undoCommand
-}
-
-// exitCode returns the code for an error that tells the state of the source. After Ctrl-C, the text of a plain failure is not printed.
-func exitCode(ctx context.Context, err error) int {
-	if ctx.Err() != nil {
-		return exit.Interrupted
-	}
-	return exit.Code(err)
-}
-
-// fenceOf returns the fence of a move to a cluster.
-func fenceOf(c *v1alpha1.EtcdCluster) etcd.Fence { return etcd.FenceOf(string(c.UID)) }

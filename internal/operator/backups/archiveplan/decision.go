@@ -1,0 +1,54 @@
+package archiveplan
+
+import (
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+)
+
+// Action is a change to the archiver's Job.
+type Action string
+
+// A Job is replaced by Stop, and then Start.
+const (
+	None  Action = ""
+	Start Action = "StartArchiver"
+	Stop  Action = "StopArchiver"
+)
+
+// IsFault reports whether the condition Archiving says that writes are at risk.
+func IsFault(c metav1.Condition) bool {
+	return c.Status == metav1.ConditionFalse && c.Reason != string(reason.ArchivePaused) && c.Reason != string(reason.OtherScheduleArchives)
+}
+
+// Decision is the next action for the archiver, and the status to report.
+type Decision struct {
+	Action Action
+	// Condition is zero if the schedule has no spec.archive. It changes only when the state does.
+	Condition metav1.Condition
+	Status    v1alpha1.ArchiveStatus
+	// Backups is an input of scheduleplan.Next.
+	Backups scheduleplan.ArchiveNeeds
+	// StoredUntil is the end of the archive, or the time since which that is unknown. It is zero if no archiver should run.
+	StoredUntil time.Time
+	// RequeueAfter is the longest time until the next observation. Zero means that only a change needs one.
+	RequeueAfter time.Duration
+}
+
+// RecordBackup notes in the status that the schedule has just created a backup.
+func (d *Decision) RecordBackup(now time.Time) {
+	if d.Backups.BaseDue {
+		d.Status.LastBaseTime = statusTime(now)
+		d.Status.BaseAttempts++
+	}
+}
+
+func statusTime(t time.Time) *metav1.Time { return new(metav1.NewTime(t.Truncate(time.Second))) }
+
+func newCondition(status metav1.ConditionStatus, why reason.Reason, message string) metav1.Condition {
+	return metav1.Condition{Type: v1alpha1.ConditionArchiving, Status: status, Reason: string(why), Message: message}
+}

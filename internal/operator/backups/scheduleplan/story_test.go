@@ -1,0 +1,351 @@
+package scheduleplan
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+	_ "time/tzdata" // The stories must not depend on the time zone database of the host.
+
+	"github.com/cockroachdb/datadriven"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/backup/retention"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
+)
+
+// TestStories verifies the decisions in testdata/*.txt. Run it with -rewrite to update the
+// expected output. `next` prints the decision for the schedule nightly of
+// the cluster demo, created 2026-11-20T00:00 and due at 03:00 each day, at the time
+// `now`. Each input line changes this default:
+//
+//	slots 0 * * * *              zone Europe/Berlin      created 2026-11-28T10:00
+//	malformed timeZone "Mars"..  suspended  immediate  deadline 1h  deleting
+//	no-cluster  unformed  hibernated  fenced  restored
+//	keep last=2 daily=7 failed=1 within=72h
+//	since 2026-11-28T10:00       the settings changed
+//	made 2026-11-28T03:00        the status records a slot
+//	last NAME                    the status names that backup
+//	backup NAME CREATED running|failed|missing|hash|restore [leaving=..] [retain] [outdated] [waiting=REASON] [stalled] [inherited] [adopted] [other-lineage]
+//	new-scope                    the last store check was for another store or timeline
+//	last-look-failed             the last store check failed
+//	former ID                    the store has backups of that unacknowledged lineage
+//	looked 2026-11-20T00:00      the status records a store check at that time
+//	look 2026-11-28T10:00 [running] [cleaned=2] [missing=NAME] [present=NAME]
+//	look-failed 2026-11-28T10:00 WHY
+//	busy NAME                    another backup of the cluster is in progress
+//	source NAME SLOTS            another schedule, for health
+//	idle NAME WHY                a schedule that creates no backups
+//	drill NAME WORDS             a schedule whose last drill failed with that message
+//	blocked NAME WORDS           a schedule that cannot make backups
+//	bad-secret WORDS             a Secret of the template is unusable
+//	changed                      the last backup was for another timeline, store or key
+//	taken 2026-11-28T03:00       a stranger's EtcdBackup has the name of that slot
+//	no-store WORDS               the EtcdBackupStore does not exist
+//	recovery [no-store] [unscheduled] [empty] [unchecked] [named] [failed: PROBLEM]
+//	wanted NAME                  a restore or a drill needs that backup
+//
+// `health` prints the backup health of that schedule, or of the given sources.
+func TestStories(t *testing.T) {
+	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
+		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
+			var nowArg string
+			d.ScanArgs(t, "now", &nowArg)
+			now := mustParseTime(t, nowArg)
+			s := &story{t: t, Observation: Observation{
+				Cluster: Cluster{Name: "demo", Found: true, Formed: true}, Created: mustParseTime(t, "2026-11-20T00:00"),
+				Schedule: timetable.Spec{Schedule: "nightly", UID: "uid"},
+			}, slots: "0 3 * * *"}
+			if !strings.HasSuffix(path, "store_check.txt") {
+				s.StoreCheck.LastRecordedStart = now // No store check is due in the other stories.
+			}
+			for line := range strings.Lines(d.Input) {
+				key, value, _ := strings.Cut(strings.TrimSpace(line), " ")
+				s.applyInput(key, value)
+			}
+			if s.SpecError == "" {
+				s.Schedule.Slots = mustParseCron(t, s.slots, s.zone)
+				s.Policy.Zone = s.Schedule.Slots.Zone()
+			}
+			switch d.Cmd {
+			case "next":
+				return formatDecision(s.decide(now))
+			case "health":
+				return formatHealth(s.evaluateHealth(now))
+			}
+			d.Fatalf(t, "unknown command %q", d.Cmd)
+			return ""
+		})
+	})
+}
+
+type story struct {
+	Observation
+	t           *testing.T
+	slots, zone string
+	sources     []Source
+	recovery    *Recovery
+}
+
+func (s *story) applyInput(key, value string) {
+	switch key {
+	case "slots":
+		s.slots = value
+	case "zone":
+		s.zone = value
+	case "created":
+		s.Created = mustParseTime(s.t, value)
+	case "since":
+		s.EffectiveSince = mustParseTime(s.t, value)
+	case "made":
+		s.StartedSlots = append(s.StartedSlots, mustParseTime(s.t, value))
+	case "last":
+		s.LastBackup = value
+	case "malformed":
+		s.SpecError = value
+	case "suspended":
+		s.Schedule.Suspended = true
+	case "immediate":
+		s.Schedule.Immediate = true
+	case "deadline":
+		s.Schedule.StartingDeadline = mustParseDuration(s.t, value)
+	case "deleting":
+		s.Deleting = true
+	case "no-cluster":
+		s.Cluster = Cluster{Name: "demo"}
+	case "unformed":
+		s.Cluster.Formed = false
+	case "fenced":
+		s.Cluster.Fenced = true
+	case "hibernated":
+		s.Cluster.Hibernated = true
+	case "restored":
+		s.Cluster.Restored = true
+	case "keep":
+		s.setPolicy(strings.Fields(value))
+	case "backup":
+		s.addBackup(strings.Fields(value))
+	case "looked":
+		s.StoreCheck.LastRecordedStart = mustParseTime(s.t, value)
+	case "look":
+		s.setStoreCheck(strings.Fields(value))
+	case "look-failed":
+		startedAt, failure, _ := strings.Cut(value, " ")
+		s.StoreCheck.StartedAt, s.StoreCheck.Finished, s.StoreCheck.Failure = mustParseTime(s.t, startedAt), true, failure
+	case "changed":
+		s.ScopeChanged = true
+	case "taken":
+		s.TakenSlots = append(s.TakenSlots, mustParseTime(s.t, value))
+	case "no-store":
+		s.StoreProblem = &Problem{reason.StoreNotFound, value}
+	case "recovery":
+		flags, problem, _ := strings.Cut(value, ": ")
+		has := func(flag string) bool { return strings.Contains(flags, flag) }
+		s.recovery = &Recovery{
+			Store: "backups", StoreFound: !has("no-store"), Scheduled: !has("unscheduled"), HasBackup: !has("empty"), Checked: !has("unchecked"),
+			NamesOneBackup: has("named"), NamesOtherData: has("named"), Problem: problem,
+		}
+	case "new-scope":
+		s.StoreCheck.ScopeChanged = true
+	case "last-look-failed":
+		s.StoreCheck.LastFailed = true
+	case "former":
+		former := []Lineage{{ID: value, LastBackup: s.Created.Add(-time.Hour)}}
+		s.sources = append(s.sources, Source{Name: "nightly", Slots: mustParseCron(s.t, s.slots, ""), EffectiveSince: s.Created, FormerLineages: former})
+	case "busy":
+		s.StoreCheck.OtherActiveBackups = append(s.StoreCheck.OtherActiveBackups, value)
+	case "source":
+		name, slots, _ := strings.Cut(value, " ")
+		s.sources = append(s.sources, Source{Name: name, Slots: mustParseCron(s.t, slots, ""), EffectiveSince: s.Created})
+	case "bad-secret":
+		s.TemplateProblem = &Problem{reason.SecretInvalid, value}
+	case "blocked":
+		name, blocker, _ := strings.Cut(value, " ")
+		s.sources = append(s.sources, Source{Name: name, Slots: mustParseCron(s.t, s.slots, ""), EffectiveSince: s.Created, Blocker: blocker})
+	case "wanted":
+		s.BackupsInUse = append(s.BackupsInUse, value)
+	case "drill":
+		name, failure, _ := strings.Cut(value, " ")
+		s.sources = append(s.sources, Source{Name: name, Slots: mustParseCron(s.t, s.slots, ""), EffectiveSince: s.Created, DrillFailure: failure})
+	case "idle":
+		name, cause, _ := strings.Cut(value, " ")
+		s.sources = append(s.sources, Source{Name: name, IdleCause: cause})
+	default:
+		s.t.Fatalf("unknown line %q", key)
+	}
+}
+
+func (s *story) setPolicy(rules []string) {
+	for _, rule := range rules {
+		key, value, _ := strings.Cut(rule, "=")
+		n := 0
+		if key != "within" {
+			if _, err := fmt.Sscan(value, &n); err != nil {
+				s.t.Fatal(err)
+			}
+		}
+		switch key {
+		case "last":
+			s.Policy.KeepLast = n
+		case "daily":
+			s.Policy.KeepDaily = n
+		case "failed":
+			s.Policy.KeepFailed = n
+		case "within":
+			s.Policy.KeepWithin = mustParseDuration(s.t, value)
+		default:
+			s.t.Fatalf("unknown rule %q", rule)
+		}
+	}
+}
+
+func (s *story) setStoreCheck(words []string) {
+	s.StoreCheck.StartedAt, s.StoreCheck.Finished = mustParseTime(s.t, words[0]), true
+	for _, word := range words[1:] {
+		switch key, value, _ := strings.Cut(word, "="); key {
+		case "running":
+			s.StoreCheck.Finished = false
+		case "cleanup-refused":
+			s.StoreCheck.CleanupRefusal = "the store denies access"
+		case "cleaned":
+			if _, err := fmt.Sscan(value, &s.StoreCheck.RemovedCount); err != nil {
+				s.t.Fatal(err)
+			}
+		case "missing":
+			s.StoreCheck.Missing = append(s.StoreCheck.Missing, value)
+		case "present":
+			s.StoreCheck.Present = append(s.StoreCheck.Present, value)
+		}
+	}
+}
+
+func (s *story) addBackup(words []string) {
+	b := Backup{Backup: retention.Backup{Name: words[0], Created: mustParseTime(s.t, words[1]), State: retention.Complete}}
+	switch words[2] {
+	case "running":
+		b.State = retention.Running
+	case "failed":
+		b.State, b.Failure = retention.Failed, "The store is full. Fix the cause, then make another EtcdBackup."
+	case "missing":
+		b.State, b.Verified = retention.Missing, retention.Hash
+	case "hash":
+		b.Verified = retention.Hash
+	case "restore":
+		b.Verified = retention.Restore
+	}
+	for _, word := range words[3:] {
+		if at, ok := strings.CutPrefix(word, "leaving="); ok {
+			b.DeletingSince = mustParseTime(s.t, at)
+		}
+		if why, ok := strings.CutPrefix(word, "waiting="); ok {
+			b.WaitReason = why
+		}
+		if word == "stalled" {
+			b.Blocker = "The Job's pod does not run."
+		}
+		b.Inherited, b.Adopted = b.Inherited || word == "inherited", b.Adopted || word == "adopted"
+		b.OtherLineage = b.OtherLineage || word == "other-lineage"
+		b.RetainData = b.RetainData || word == "retain"
+		b.Outdated = b.Outdated || word == "outdated"
+	}
+	s.Backups = append(s.Backups, b)
+	if slot, ok := timetable.SlotOf("nightly", b.Name); ok {
+		s.StartedSlots = append(s.StartedSlots, slot)
+	}
+}
+
+// decide calls Next. It verifies that Next is deterministic, and repeats neither a backup nor a recorded store check.
+func (s *story) decide(now time.Time) Decision {
+	d := Next(s.Observation, now)
+	if repeated := Next(s.Observation, now); repeated != d {
+		s.t.Fatalf("Next is not deterministic: got %+v and %+v", d, repeated)
+	}
+	if following := Next(s.AfterAction(d, now), now); d.Action == Make && following.Action == Make {
+		s.t.Fatalf("backup %s is followed immediately by %s", d.Backup, following.Backup)
+	}
+	if following := Next(s.AfterAction(d, now), now); d.Action == Record && (following.Action == Record || following.Action == CheckStore) {
+		s.t.Fatalf("a recorded store check is repeated: %+v", following)
+	}
+	return d
+}
+
+func (s *story) evaluateHealth(now time.Time) Health {
+	sources := s.sources
+	if sources == nil {
+		sources = []Source{{Name: "nightly", Slots: s.Schedule.Slots, EffectiveSince: s.Created}}
+	}
+	if sources[0].Name == "none" {
+		sources = nil
+	}
+	h := HealthOf(s.Backups, sources, s.Cluster, now)
+	if !h.OverdueAt.IsZero() {
+		// The health must stay the same until OverdueAt, and be overdue from then on.
+		if beforeDeadline := HealthOf(s.Backups, sources, s.Cluster, h.OverdueAt.Add(-time.Second)); beforeDeadline != h {
+			s.t.Fatalf("before %s the health changes to %+v", h.OverdueAt, beforeDeadline)
+		}
+		if atDeadline := HealthOf(s.Backups, sources, s.Cluster, h.OverdueAt); atDeadline.State != HealthOverdue {
+			s.t.Fatalf("at %s the health is %+v, want overdue", h.OverdueAt, atDeadline)
+		}
+	}
+	if s.recovery != nil {
+		return h.WithRecovery(*s.recovery, s.Cluster)
+	}
+	return h
+}
+
+func formatDecision(d Decision) string {
+	if d == (Decision{}) {
+		return "nothing\n"
+	}
+	var out strings.Builder
+	if d.Action != None {
+		fmt.Fprintf(&out, "%s %s: %s\n", d.Action, d.Backup, d.ActionMessage)
+	}
+	fmt.Fprintf(&out, "Scheduled=%v %s", d.Scheduled, d.Reason)
+	if d.Warn {
+		out.WriteString(" warning")
+	}
+	if d.RequeueAfter > 0 {
+		fmt.Fprintf(&out, " after=%s", d.RequeueAfter)
+	}
+	fmt.Fprintf(&out, "\n    %s\n", d.Message)
+	return out.String()
+}
+
+func formatHealth(h Health) string {
+	state := string(h.State)
+	if h.State == HealthUnknown {
+		state = "Unknown"
+	}
+	if !h.OverdueAt.IsZero() {
+		state += " until " + formatTime(h.OverdueAt)
+	}
+	return fmt.Sprintf("%s\n    %s\n", state, h.Message)
+}
+
+func mustParseCron(t *testing.T, slots, zone string) *timetable.Cron {
+	t.Helper()
+	c, err := timetable.Parse(slots, zone)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+func mustParseTime(t *testing.T, text string) time.Time {
+	t.Helper()
+	at, err := time.Parse("2006-01-02T15:04", text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return at
+}
+
+func mustParseDuration(t *testing.T, text string) time.Duration {
+	t.Helper()
+	d, err := time.ParseDuration(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return d
+}
