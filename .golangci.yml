@@ -68,6 +68,10 @@ linters:
           list-mode: strict
           files: ["**/internal/lib/etcd/*.go", "!$test"]
           allow: [$gostd]
+        advice:
+          list-mode: strict
+          files: ["**/internal/lib/{advice,message}/*.go", "!$test"]
+          allow: [$gostd, github.com/quorate/quorate/internal/lib/advice]
         bounds:
           list-mode: strict
           files: ["**/internal/lib/bounds/*.go", "!$test"]
@@ -88,6 +92,8 @@ linters:
           allow:
             - $gostd
             - github.com/quorate/quorate/api/reason
+            - github.com/quorate/quorate/internal/lib/advice
+            - github.com/quorate/quorate/internal/lib/message
             - github.com/quorate/quorate/internal/operator/plan
             - github.com/quorate/quorate/internal/lib/etcd
             - github.com/quorate/quorate/internal/lib/timeline
@@ -158,6 +164,8 @@ linters:
           allow:
             - $gostd
             - github.com/quorate/quorate/api/reason
+            - github.com/quorate/quorate/internal/lib/advice
+            - github.com/quorate/quorate/internal/lib/message
             - github.com/quorate/quorate/internal/backup/backupformat
             - github.com/quorate/quorate/internal/member/memberapi
             - github.com/quorate/quorate/internal/operator/plan/state
@@ -168,6 +176,8 @@ linters:
           allow:
             - $gostd
             - github.com/quorate/quorate/api/reason
+            - github.com/quorate/quorate/internal/lib/advice
+            - github.com/quorate/quorate/internal/lib/message
             - github.com/quorate/quorate/internal/backup/retention
             - github.com/quorate/quorate/internal/operator/backups/timetable
           deny: *pure
@@ -178,6 +188,8 @@ linters:
             - $gostd
             - github.com/quorate/quorate/internal/member/memberapi
             - github.com/quorate/quorate/api/reason
+            - github.com/quorate/quorate/internal/lib/advice
+            - github.com/quorate/quorate/internal/lib/message
             - k8s.io/apimachinery/pkg/apis/meta/v1
             - github.com/quorate/quorate/api/v1alpha1
             - github.com/quorate/quorate/internal/backup/backupformat
@@ -189,6 +201,8 @@ linters:
           allow:
             - $gostd
             - github.com/quorate/quorate/api/reason
+            - github.com/quorate/quorate/internal/lib/advice
+            - github.com/quorate/quorate/internal/lib/message
             - github.com/quorate/quorate/internal/operator/backups/timetable
           deny: *pure
         timetable:

@@ -18,6 +18,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 	// Group=etcd.quorate.dev, Version=v1alpha1
 	case v1alpha1.SchemeGroupVersion.WithKind("AdmittedObject"):
 		return &apiv1alpha1.AdmittedObjectApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("Advice"):
+		return &apiv1alpha1.AdviceApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Archive"):
 		return &apiv1alpha1.ArchiveApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ArchiveStatus"):
@@ -68,6 +70,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.CompactionApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Defragmentation"):
 		return &apiv1alpha1.DefragmentationApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("Diagnosis"):
+		return &apiv1alpha1.DiagnosisApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("DrillStorage"):
 		return &apiv1alpha1.DrillStorageApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("EtcdBackup"):

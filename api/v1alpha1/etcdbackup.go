@@ -192,6 +192,13 @@ type EtcdBackupStatus struct {
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
+	// Cause and advice of each condition that has advice. Conditions with the same message share one entry.
+	// +kubebuilder:validation:MaxItems=16
+	// +listType=map
+	// +listMapKey=condition
+	// +optional
+	Diagnoses []Diagnosis `json:"diagnoses,omitempty"`
+
 	// The copy of the database from the member to the store. Not set before and after it, nor for an external etcd.
 	// +optional
 	Progress *Progress `json:"progress,omitempty"`

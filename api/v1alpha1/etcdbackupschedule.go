@@ -182,6 +182,13 @@ type EtcdBackupScheduleStatus struct {
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
+	// Cause and advice of each condition that has advice. Conditions with the same message share one entry.
+	// +kubebuilder:validation:MaxItems=16
+	// +listType=map
+	// +listMapKey=condition
+	// +optional
+	Diagnoses []Diagnosis `json:"diagnoses,omitempty"`
+
 	// The scheduled time of the most recent backup.
 	// +optional
 	LastScheduleTime *metav1.Time `json:"lastScheduleTime,omitempty"`

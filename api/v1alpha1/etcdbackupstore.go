@@ -152,6 +152,13 @@ type EtcdBackupStoreStatus struct {
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
+	// Cause and advice of each condition that has advice. Conditions with the same message share one entry.
+	// +kubebuilder:validation:MaxItems=16
+	// +listType=map
+	// +listMapKey=condition
+	// +optional
+	Diagnoses []Diagnosis `json:"diagnoses,omitempty"`
+
 	// When the last check started.
 	// +optional
 	LastCheckTime *metav1.Time `json:"lastCheckTime,omitempty"`

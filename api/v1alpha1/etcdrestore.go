@@ -151,6 +151,13 @@ type EtcdRestoreStatus struct {
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
+	// Cause and advice of each condition that has advice. Conditions with the same message share one entry.
+	// +kubebuilder:validation:MaxItems=16
+	// +listType=map
+	// +listMapKey=condition
+	// +optional
+	Diagnoses []Diagnosis `json:"diagnoses,omitempty"`
+
 	// The current step. Absent unless the restore is running or is the next to run.
 	// +optional
 	Progress *RestoreProgress `json:"progress,omitempty"`

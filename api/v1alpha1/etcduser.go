@@ -189,6 +189,13 @@ type EtcdUserStatus struct {
 	// +listMapKey=type
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
+
+	// Cause and advice of each condition that has advice. Conditions with the same message share one entry.
+	// +kubebuilder:validation:MaxItems=16
+	// +listType=map
+	// +listMapKey=condition
+	// +optional
+	Diagnoses []Diagnosis `json:"diagnoses,omitempty"`
 }
 
 // MaxUsers is the most EtcdUsers that one cluster can have. etcd returns all users in one response, whose size is limited.

@@ -93,6 +93,13 @@ type EtcdClusterStatus struct {
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
+	// Cause and advice of each condition that has advice. Conditions with the same message share one entry.
+	// +kubebuilder:validation:MaxItems=16
+	// +listType=map
+	// +listMapKey=condition
+	// +optional
+	Diagnoses []Diagnosis `json:"diagnoses,omitempty"`
+
 	// The state of etcd's authentication. Not set while `spec.auth.mode` is Unmanaged.
 	// +optional
 	Auth *AuthStatus `json:"auth,omitempty"`
@@ -208,7 +215,7 @@ type MemberStatus struct {
 	// +optional
 	EvictionTime *metav1.Time `json:"evictionTime,omitempty"`
 
-	// Why the member is not ready, and how to fix that.
+	// Why the member is not ready. The condition Ready has the advice.
 	// +kubebuilder:validation:MaxLength=1024
 	// +optional
 	Message string `json:"message,omitempty"`

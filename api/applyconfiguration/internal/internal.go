@@ -37,6 +37,24 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: object
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.Advice
+  map:
+    fields:
+    - name: command
+      type:
+        scalar: string
+    - name: deletesData
+      type:
+        scalar: boolean
+    - name: link
+      type:
+        scalar: string
+    - name: name
+      type:
+        scalar: string
+    - name: text
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.Archive
   map:
     fields:
@@ -488,6 +506,21 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: timeZone
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.Diagnosis
+  map:
+    fields:
+    - name: advice
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.Advice
+          elementRelationship: atomic
+    - name: cause
+      type:
+        scalar: string
+    - name: condition
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.DrillResult
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.DrillStorage
@@ -607,6 +640,14 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - type
+    - name: diagnoses
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.Diagnosis
+          elementRelationship: associative
+          keys:
+          - condition
     - name: drill
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupDrillRun
@@ -709,6 +750,14 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: confirmedBy
       type:
         scalar: string
+    - name: diagnoses
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.Diagnosis
+          elementRelationship: associative
+          keys:
+          - condition
     - name: displaySize
       type:
         scalar: string
@@ -839,6 +888,14 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - type
+    - name: diagnoses
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.Diagnosis
+          elementRelationship: associative
+          keys:
+          - condition
     - name: jobs
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.OperatorJobSettings
@@ -955,6 +1012,14 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - type
+    - name: diagnoses
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.Diagnosis
+          elementRelationship: associative
+          keys:
+          - condition
     - name: healthyVoters
       type:
         scalar: numeric
@@ -1116,6 +1181,14 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - type
+    - name: diagnoses
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.Diagnosis
+          elementRelationship: associative
+          keys:
+          - condition
     - name: formerClusterID
       type:
         scalar: string
@@ -1198,6 +1271,14 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - type
+    - name: diagnoses
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.Diagnosis
+          elementRelationship: associative
+          keys:
+          - condition
     - name: observedGeneration
       type:
         scalar: numeric

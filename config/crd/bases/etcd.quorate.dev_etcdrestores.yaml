@@ -1212,6 +1212,63 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              diagnoses:
+                description: Cause and advice of each condition that has advice. Conditions
+                  with the same message share one entry.
+                items:
+                  description: Diagnosis is the message of a condition in parts.
+                  properties:
+                    advice:
+                      description: What you can do, the best alternative first.
+                      items:
+                        description: Advice is one thing that you can do about a condition.
+                        properties:
+                          command:
+                            description: Shell command that does it. Replace its words
+                              in upper case with your values.
+                            maxLength: 1536
+                            type: string
+                          deletesData:
+                            description: Whether following the advice deletes data.
+                              The text says which.
+                            type: boolean
+                          link:
+                            description: URL of a guide.
+                            maxLength: 256
+                            type: string
+                          name:
+                            description: Name of the advice in the documentation of
+                              conditions.
+                            maxLength: 64
+                            minLength: 1
+                            type: string
+                          text:
+                            description: What to check, and what to do.
+                            maxLength: 1024
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      maxItems: 8
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    cause:
+                      description: What is happening, and why.
+                      maxLength: 8200
+                      type: string
+                    condition:
+                      description: Type of the condition.
+                      maxLength: 64
+                      minLength: 1
+                      type: string
+                  required:
+                  - condition
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-list-map-keys:
+                - condition
+                x-kubernetes-list-type: map
               formerClusterID:
                 description: |-
                   The cluster's ID before the restore, as etcd prints it. For a dry run, the timeline that

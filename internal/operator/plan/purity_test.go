@@ -87,6 +87,8 @@ func TestImports(t *testing.T) {
 		"cmp", "fmt", "maps", "slices", "strings",
 		"github.com/quorate/quorate/api/reason",
 		"github.com/quorate/quorate/internal/member/memberapi",
+		"github.com/quorate/quorate/internal/lib/advice",
+		"github.com/quorate/quorate/internal/lib/message",
 		"github.com/quorate/quorate/internal/lib/etcd",
 		"github.com/quorate/quorate/internal/lib/etcdsettings",
 		"github.com/quorate/quorate/internal/lib/timeline",

@@ -18,6 +18,8 @@ type EtcdBackupScheduleStatusApplyConfiguration struct {
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 	// Whether backups are being created, and whether they are healthy.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
+	// Cause and advice of each condition that has advice. Conditions with the same message share one entry.
+	Diagnoses []DiagnosisApplyConfiguration `json:"diagnoses,omitempty"`
 	// The scheduled time of the most recent backup.
 	LastScheduleTime *metav1.Time `json:"lastScheduleTime,omitempty"`
 	// When a backup of this schedule last completed and was verified.
@@ -74,6 +76,19 @@ func (b *EtcdBackupScheduleStatusApplyConfiguration) WithConditions(values ...*v
 			panic("nil value passed to WithConditions")
 		}
 		b.Conditions = append(b.Conditions, *values[i])
+	}
+	return b
+}
+
+// WithDiagnoses adds the given value to the Diagnoses field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Diagnoses field.
+func (b *EtcdBackupScheduleStatusApplyConfiguration) WithDiagnoses(values ...*DiagnosisApplyConfiguration) *EtcdBackupScheduleStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithDiagnoses")
+		}
+		b.Diagnoses = append(b.Diagnoses, *values[i])
 	}
 	return b
 }

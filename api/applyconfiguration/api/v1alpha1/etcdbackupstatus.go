@@ -19,6 +19,8 @@ type EtcdBackupStatusApplyConfiguration struct {
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 	// Whether the backup is complete and verified.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
+	// Cause and advice of each condition that has advice. Conditions with the same message share one entry.
+	Diagnoses []DiagnosisApplyConfiguration `json:"diagnoses,omitempty"`
 	// The copy of the database from the member to the store. Not set before and after it, nor for an external etcd.
 	Progress *ProgressApplyConfiguration `json:"progress,omitempty"`
 	// When the backup started.
@@ -100,6 +102,19 @@ func (b *EtcdBackupStatusApplyConfiguration) WithConditions(values ...*v1.Condit
 			panic("nil value passed to WithConditions")
 		}
 		b.Conditions = append(b.Conditions, *values[i])
+	}
+	return b
+}
+
+// WithDiagnoses adds the given value to the Diagnoses field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Diagnoses field.
+func (b *EtcdBackupStatusApplyConfiguration) WithDiagnoses(values ...*DiagnosisApplyConfiguration) *EtcdBackupStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithDiagnoses")
+		}
+		b.Diagnoses = append(b.Diagnoses, *values[i])
 	}
 	return b
 }

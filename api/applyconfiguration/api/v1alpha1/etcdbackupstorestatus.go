@@ -17,6 +17,8 @@ type EtcdBackupStoreStatusApplyConfiguration struct {
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 	// Whether the store accepts the credentials, and whether the keys work.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
+	// Cause and advice of each condition that has advice. Conditions with the same message share one entry.
+	Diagnoses []DiagnosisApplyConfiguration `json:"diagnoses,omitempty"`
 	// When the last check started.
 	LastCheckTime *metav1.Time `json:"lastCheckTime,omitempty"`
 	// Public half of the signing key in PEM format, for `trustedPublicKeys` of a store that reads these backups.
@@ -52,6 +54,19 @@ func (b *EtcdBackupStoreStatusApplyConfiguration) WithConditions(values ...*v1.C
 			panic("nil value passed to WithConditions")
 		}
 		b.Conditions = append(b.Conditions, *values[i])
+	}
+	return b
+}
+
+// WithDiagnoses adds the given value to the Diagnoses field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Diagnoses field.
+func (b *EtcdBackupStoreStatusApplyConfiguration) WithDiagnoses(values ...*DiagnosisApplyConfiguration) *EtcdBackupStoreStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithDiagnoses")
+		}
+		b.Diagnoses = append(b.Diagnoses, *values[i])
 	}
 	return b
 }

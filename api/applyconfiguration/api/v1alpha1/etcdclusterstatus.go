@@ -51,6 +51,8 @@ type EtcdClusterStatusApplyConfiguration struct {
 	// CertificatesValid, Secured, MembersUpToDate, AuthReady if `spec.auth.mode` is Enabled or Disabled,
 	// and ClientCertificateExpiring, OldNamesBroken and SettingIneffective while they are true.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
+	// Cause and advice of each condition that has advice. Conditions with the same message share one entry.
+	Diagnoses []DiagnosisApplyConfiguration `json:"diagnoses,omitempty"`
 	// The state of etcd's authentication. Not set while `spec.auth.mode` is Unmanaged.
 	Auth *AuthStatusApplyConfiguration `json:"auth,omitempty"`
 	// The first 16 users that are connected without TLS, or were during the last three minutes.
@@ -216,6 +218,19 @@ func (b *EtcdClusterStatusApplyConfiguration) WithConditions(values ...*v1.Condi
 			panic("nil value passed to WithConditions")
 		}
 		b.Conditions = append(b.Conditions, *values[i])
+	}
+	return b
+}
+
+// WithDiagnoses adds the given value to the Diagnoses field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Diagnoses field.
+func (b *EtcdClusterStatusApplyConfiguration) WithDiagnoses(values ...*DiagnosisApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithDiagnoses")
+		}
+		b.Diagnoses = append(b.Diagnoses, *values[i])
 	}
 	return b
 }

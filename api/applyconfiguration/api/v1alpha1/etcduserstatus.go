@@ -20,6 +20,8 @@ type EtcdUserStatusApplyConfiguration struct {
 	SecretName *string `json:"secretName,omitempty"`
 	// The user's conditions: Ready, and Stalled while you have to act.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
+	// Cause and advice of each condition that has advice. Conditions with the same message share one entry.
+	Diagnoses []DiagnosisApplyConfiguration `json:"diagnoses,omitempty"`
 }
 
 // EtcdUserStatusApplyConfiguration constructs a declarative configuration of the EtcdUserStatus type for use with
@@ -61,6 +63,19 @@ func (b *EtcdUserStatusApplyConfiguration) WithConditions(values ...*v1.Conditio
 			panic("nil value passed to WithConditions")
 		}
 		b.Conditions = append(b.Conditions, *values[i])
+	}
+	return b
+}
+
+// WithDiagnoses adds the given value to the Diagnoses field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Diagnoses field.
+func (b *EtcdUserStatusApplyConfiguration) WithDiagnoses(values ...*DiagnosisApplyConfiguration) *EtcdUserStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithDiagnoses")
+		}
+		b.Diagnoses = append(b.Diagnoses, *values[i])
 	}
 	return b
 }

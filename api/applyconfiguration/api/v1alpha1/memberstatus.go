@@ -30,7 +30,7 @@ type MemberStatusApplyConfiguration struct {
 	// When Quorate found the member evicted from the cordoned node that has its local volume.
 	// spec.maintenance.nodeDrain.gracePeriod counts from this time.
 	EvictionTime *v1.Time `json:"evictionTime,omitempty"`
-	// Why the member is not ready, and how to fix that.
+	// Why the member is not ready. The condition Ready has the advice.
 	Message *string `json:"message,omitempty"`
 }
 

@@ -2,6 +2,7 @@ package state
 
 import (
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
@@ -14,6 +15,7 @@ type Auth struct {
 	Pending bool
 	Reason  reason.Reason
 	Message string
+	Advice  []advice.Advice
 	// SecretsOutdated is true if the Secret of an EtcdUser may lack the current CAs.
 	SecretsOutdated bool
 }

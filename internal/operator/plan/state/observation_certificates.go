@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 )
 
@@ -65,8 +66,9 @@ type SecretProblem struct {
 	// Name is the name of the Secret. It is empty if the problem concerns all of these Secrets.
 	Name   string
 	Reason reason.Reason
-	// Message names the object, the field and the fix. It has no final period.
+	// Message names the object and the field. It has no final period.
 	Message string
+	Advice  []advice.Advice
 }
 
 // Rotation is the replacement of a cluster's CAs by new ones. Package observe determines when one is due, by age or by

@@ -1,5 +1,7 @@
 package state
 
+import "github.com/quorate/quorate/internal/lib/advice"
+
 // MemberImage compares the image in the pod template with the operator's (decision 0006).
 type MemberImage struct {
 	// Current is the image in the pod template. Desired is the operator's image for the next etcd version.
@@ -10,6 +12,7 @@ type MemberImage struct {
 	Validation Validation
 	// ValidationError explains a failure, and is worded to follow "because".
 	ValidationError string
+	Advice          []advice.Advice
 	// ValidatorPod is the name of that pod. It is empty if there is none, or it is being deleted.
 	ValidatorPod string
 	// Queued is true if the operator runs too many of these pods to start another.

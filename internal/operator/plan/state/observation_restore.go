@@ -1,6 +1,7 @@
 package state
 
 import (
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/timeline"
 )
@@ -59,6 +60,8 @@ type Verification struct {
 	Expired bool
 	// Job is the name of the Job. PodProblem explains why its pod does not start, and Failure why it failed.
 	Job, PodProblem, Failure string
+	// Advice is how to end the cause of PodProblem or Failure.
+	Advice []advice.Advice
 	// FileKept is true while the Job's pod runs to send the result of its merge, so that no send Job is needed.
 	FileKept bool
 	// Timeline and Revision are those of the verified data, or zero if they are unknown.
@@ -112,6 +115,8 @@ type BackupSource struct {
 	State JobState
 	// Job is the name of the Job. PodProblem explains why its pod does not start, and Failure why it failed.
 	Job, PodProblem, Failure string
+	// Advice is how to end the cause of PodProblem or Failure.
+	Advice []advice.Advice
 	// SHA256, Version and Revision describe the snapshot once the Job has copied it to every volume. Version is the
 	// etcd version that created it, and Revision is its last revision. Both are unset if they are unknown.
 	SHA256, Version string

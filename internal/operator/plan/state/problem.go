@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 )
 
 // Cause classifies a message from another program. Package observe/classify assigns it, so that no rule reads text.
@@ -50,8 +51,10 @@ func (f Failure) Failed() bool { return f != Failure{} }
 
 // Problem is an obstacle outside of Quorate, with the reason and the message for a condition.
 type Problem struct {
-	Reason  reason.Reason
+	Reason reason.Reason
+	// Message is the cause, without advice and without a last period.
 	Message string
+	Advice  []advice.Advice
 	// Transient is true if the problem is likely to resolve itself, for example while a node is being added for the pod.
 	Transient bool
 	// Causes are the scheduler's causes if Reason is Unschedulable.
