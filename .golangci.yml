@@ -213,7 +213,7 @@ linters:
         snapshot:
           list-mode: strict
           files: ["**/internal/backup/backupformat/*.go", "!$test"]
-          allow: [$gostd, github.com/quorate/quorate/internal/lib/etcd, github.com/quorate/quorate/internal/lib/timeline]
+          allow: [$gostd, github.com/quorate/quorate/internal/lib/advice, github.com/quorate/quorate/internal/lib/etcd, github.com/quorate/quorate/internal/lib/timeline]
           deny:
             - {pkg: os, desc: "what a backup is stays pure"}
             - {pkg: net, desc: "what a backup is stays pure"}

@@ -57,8 +57,7 @@ func (o *operation) loadArchiveKeys() (keys archiver.Keys, err error) {
 		return keys, err
 	}
 	if !keys.Identities.Empty() && !keys.Identities.Match(keys.Stream.Recipients.PublicKeys()) {
-		return keys, backupformat.WrongKey.Errorf("no identity belongs to a recipient, so a restore could not decrypt the segments. " +
-			"Fix the Secret that encryption.secretName names")
+		return keys, backupformat.WrongKey.Errorf("no identity belongs to a recipient, so a restore could not decrypt the segments")
 	}
 	if o.Paths.Signing != "" { // The key of a Job would mean nothing to a restore.
 		if keys.Signer, err = o.loadSigningKey(); err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/job"
 	"github.com/quorate/quorate/internal/backup/store"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/version"
 )
 
@@ -45,13 +46,13 @@ func run(ctx context.Context, args []string, stderr io.Writer) int {
 	o := &operation{Request: request, log: slog.New(slog.NewJSONHandler(stderr, nil)).With("operation", request.Operation())}
 	var err error
 	if decodeErr != nil {
-		err = backupformat.BadRequest.Errorf("the backup image of Quorate %s cannot carry out a request of Quorate %.40q: %w. "+
-			"Use one release for the operator, its --backup-image and kubectl quorate", version.Version, request.Version, decodeErr)
+		err = backupformat.Advise(backupformat.BadRequest.Errorf("the backup image of Quorate %s cannot carry out a request of Quorate %.40q (%w)",
+			version.Version, request.Version, decodeErr), advice.CheckBackupImage)
 	} else if err = backupformat.CheckJobGuard(os.Getenv, time.Now()); err == nil {
 		err = o.run(ctx)
 	}
 	if o.result.PeakBytes = peakMemoryBytes(); err != nil {
-		o.result.Reason, o.result.Message = job.ReasonOf(err), err.Error()
+		o.result.Reason, o.result.Message, o.result.Advice = job.ReasonOf(err), err.Error(), backupformat.AdviceOf(err)
 	}
 	if o.Paths.Result != "" {
 		// Write in place instead of renaming, because the kubelet has mounted the file itself.

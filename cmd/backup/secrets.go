@@ -29,13 +29,13 @@ func (o *operation) loadSigningKey() (ed25519.PrivateKey, error) {
 	}
 	text, err := os.ReadFile(filepath.Join(o.Paths.Signing, backupformat.KeyPrivateKey))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, backupformat.BadKey.Errorf("the Secret that signing.secretName names does not exist, or lacks the key private-key. Apply your saved keys")
+		return nil, backupformat.BadKey.Errorf("the Secret that signing.secretName names does not exist, or lacks the key private-key")
 	} else if err != nil {
-		return nil, backupformat.BadKey.Errorf("read the signing key: %w: fix the Secret that signing.secretName names", err)
+		return nil, backupformat.BadKey.Errorf("the Secret that signing.secretName names cannot be read (%w)", err)
 	}
 	key, err := backupformat.ParsePrivateKey(text)
 	if err != nil {
-		return nil, backupformat.BadKey.Errorf("%w. Put it under private-key in the Secret that signing.secretName names", err)
+		return nil, backupformat.BadKey.Errorf("private-key in the Secret that signing.secretName names is invalid: %w", err)
 	}
 	return key, nil
 }
@@ -46,7 +46,7 @@ func (o *operation) loadTrustedKeys() (keys []ed25519.PublicKey, _ error) {
 	for _, text := range o.Store.TrustedPublicKeys {
 		parsed, err := backupformat.ParsePublicKeys([]byte(text))
 		if err != nil {
-			return nil, backupformat.BadKey.Errorf("%w. Fix spec.trustedPublicKeys of the EtcdBackupStore", err)
+			return nil, backupformat.BadKey.Errorf("spec.trustedPublicKeys of the EtcdBackupStore is invalid: %w", err)
 		}
 		keys = append(keys, parsed...)
 	}
@@ -56,7 +56,7 @@ func (o *operation) loadTrustedKeys() (keys []ed25519.PublicKey, _ error) {
 	if text, err := os.ReadFile(filepath.Join(o.Paths.Signing, backupformat.KeyPublicKeys)); err == nil && len(text) > 0 {
 		former, err := backupformat.ParsePublicKeys(text)
 		if err != nil {
-			return nil, backupformat.BadKey.Errorf("%w. Fix the key public-keys in the Secret that signing.secretName names", err)
+			return nil, backupformat.BadKey.Errorf("public-keys in the Secret that signing.secretName names is invalid: %w", err)
 		}
 		keys = append(keys, former...)
 	}
@@ -116,7 +116,7 @@ func (o *operation) loadAgeKeys(encrypt bool) (recipients stream.Recipients, ide
 // invalidAgeKeyError points the user to the spec field that names the Secret, because the Job does not know the
 // Secret's name.
 func invalidAgeKeyError(key string, err error) error {
-	return backupformat.BadKey.Errorf("%w. Fix the key %s in the Secret that encryption.secretName names", err, key)
+	return backupformat.BadKey.Errorf("the key %s in the Secret that encryption.secretName names cannot be used: %w", key, err)
 }
 
 // etcdTarget returns the endpoints and the TLS configuration for connecting to etcd.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/job"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
@@ -41,18 +42,20 @@ func (v *memberVolume) Put(ctx context.Context, upload job.Upload, body io.Reade
 	request := memberapi.SnapshotRequest{VolumeID: v.id, Size: upload.Plain.Size, SHA256: upload.Plain.SHA256, IsCompressed: upload.IsCompressed}
 	v.staged, err = v.client.PutSnapshot(ctx, request, body)
 	switch refusal, ok := errors.AsType[*memberapi.Refusal](err); {
-	case !ok || !slices.Contains(permanentRefusals, refusal.Reason):
+	case !ok || permanentRefusals[refusal.Reason] == (advice.Advice{}):
 		return err
 	case refusal.Reason == memberapi.ReasonCorruptSnapshot && request.SHA256 != "": // The member has checked a backup for the Job.
 		return backupformat.Damaged.Errorf("snapshot is damaged: %w", err)
 	default:
-		return backupformat.SnapshotRefused.Errorf("%w", err)
+		return backupformat.Advise(backupformat.SnapshotRefused.Errorf("%w", err), permanentRefusals[refusal.Reason])
 	}
 }
 
-// permanentRefusals are the refusals of a snapshot that last until the user changes something.
-var permanentRefusals = []memberapi.Reason{
-	memberapi.ReasonOlderData, memberapi.ReasonNewerData, memberapi.ReasonCorruptSnapshot, memberapi.ReasonNoRoom, memberapi.ReasonVolumeUnusable,
+// permanentRefusals are the refusals of a snapshot that last until the user changes something, with the advice for each.
+var permanentRefusals = map[memberapi.Reason]advice.Advice{
+	memberapi.ReasonOlderData: advice.ChangeVersion, memberapi.ReasonNewerData: advice.ChangeVersion,
+	memberapi.ReasonNoRoom: advice.ExpandVolumes, memberapi.ReasonVolumeUnusable: advice.RepairNewVolume,
+	memberapi.ReasonCorruptSnapshot: advice.UsePlainSnapshot,
 }
 
 // sendKept waits for the operator to name the volumes and the checksum, and then sends the file that the other container has kept.

@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/external"
 	"github.com/quorate/quorate/internal/backup/job"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 )
 
@@ -32,9 +33,9 @@ func (o *operation) withSource(ctx context.Context, fn func(job.Source) error) e
 }
 
 func (o *operation) withExternalSource(ctx context.Context, fn func(*etcdclient.Reader, job.ExternalSource) error) error {
-	secret, endpoints := "the Secret of spec.external.secretName", "spec.external.endpoints"
+	secret := "the Secret of spec.external.secretName"
 	if o.isMove() {
-		secret, endpoints = job.MoveSecret, "the key endpoints of "+job.MoveSecret
+		secret = job.MoveSecret
 	}
 	target, err := o.externalTarget()
 	if err != nil {
@@ -43,14 +44,13 @@ func (o *operation) withExternalSource(ctx context.Context, fn func(*etcdclient.
 	reader, err := etcdclient.NewReader(target)
 	if err == nil {
 		defer func() { _ = reader.Close() }()
-		err = fn(reader, job.ExternalSource{Source: reader, VerifyWith: o.Source.VerifyWith, EndpointsIn: endpoints})
+		err = fn(reader, job.ExternalSource{Source: reader, VerifyWith: o.Source.VerifyWith})
 	}
 	switch {
 	case etcdclient.IsUnauthorized(err):
-		return backupformat.SourceRefused.Errorf("etcd rejects the user in %s: %w. Give it a user with the role root", secret, err)
+		return backupformat.Advise(backupformat.SourceRefused.Errorf("etcd rejects the user in %s (%w)", secret, err), advice.SetSourceUser)
 	case reader == nil, errors.Is(err, job.ErrNoAnswer):
-		return backupformat.NoMember.Errorf("no member can be read: %w. Check that pods can reach %s, that etcd's certificate has "+
-			"these addresses, and that the certificates in the Secret are valid", cmp.Or(external.Diagnose(ctx, target), err), endpoints)
+		return backupformat.NoMember.Errorf("no member can be read (%w)", cmp.Or(external.Diagnose(ctx, target), err))
 	}
 	return err
 }
@@ -69,7 +69,7 @@ func (o *operation) externalTarget() (etcdclient.Target, error) {
 		return secret.Target(o.Source.Endpoints)
 	}
 	if len(secret.Endpoints()) == 0 {
-		return etcdclient.Target{}, errors.New("it lacks the key endpoints. List the client URL of each member there")
+		return etcdclient.Target{}, errors.New("it lacks the key endpoints, for the client URL of each member")
 	}
 	return secret.Target(secret.Endpoints())
 }

@@ -109,8 +109,8 @@ type Stored struct {
 func CheckFormat(object []byte) error {
 	line, _, isComplete := bytes.Cut(object, []byte("\n"))
 	if version, isSegment := bytes.CutPrefix(line, []byte(magic)); isSegment && isComplete && string(version) != formatVersion {
-		return backupformat.UnknownFormat.Errorf("it has format version %.20q, but this release of Quorate reads only version %s. "+
-			"Upgrade Quorate to the release that wrote it, or a later one", version, formatVersion)
+		return backupformat.UnknownFormat.Errorf("it has format version %.20q, but this release of Quorate reads only version %s",
+			version, formatVersion)
 	}
 	return nil
 }

@@ -119,5 +119,5 @@ func wrapDiskError(err error) error {
 	if err == nil {
 		return nil
 	}
-	return backupformat.DiskFailed.Errorf("merge the archive: %w. Free disk space on the node, or choose another node with job.nodeSelector", err)
+	return backupformat.DiskFailed.Errorf("merge the archive: %w", err)
 }

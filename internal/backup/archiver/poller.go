@@ -30,8 +30,8 @@ func (p *poller) run(ctx context.Context) error {
 		hasMore, _ := p.poll(ctx)
 		var isShutOut bool
 		if p.withLock(func() { isShutOut = p.members.isShutOut(time.Now()) }); isShutOut {
-			return backupformat.ArchiveRefused.Errorf("the members refuse the archiver's certificate, as agents do that are older than the archive. " +
-				"Update the members to the image of this release of Quorate. If they have it, check the certificates of the EtcdCluster")
+			return backupformat.ArchiveRefused.Errorf("the members refuse the archiver's certificate, so either their image is older than the archive, " +
+				"or the certificate is not valid")
 		}
 		if !hasMore {
 			sleep(ctx, pollInterval-time.Since(start))

@@ -188,7 +188,7 @@ func (u *upload) readBack(ctx context.Context, st Store) error {
 		return err
 	}
 	if !slices.Contains(u.sent, [sha256.Size]byte(sum.Sum(nil))) {
-		return backupformat.Damaged.Errorf("%s differs from what was written. Find out what changes the data in the store", st.URL(u.segment.Name.Key()))
+		return backupformat.Damaged.Errorf("%s differs from what was written", st.URL(u.segment.Name.Key()))
 	}
 	return nil
 }

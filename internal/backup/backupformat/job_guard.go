@@ -1,6 +1,10 @@
 package backupformat
 
-import "time"
+import (
+	"time"
+
+	"github.com/quorate/quorate/internal/lib/advice"
+)
 
 // Environment variables that limit where and when a Job may change a store. A tool that restores a namespace also
 // restores Jobs and pods, which start before the operator can stop them.
@@ -18,8 +22,8 @@ func CheckJobGuard(getenv func(string) string, now time.Time) error {
 		return BadRequest.Errorf("this pod is a copy from the namespace %s, so the store was not changed", want)
 	}
 	if expires, err := time.Parse(time.RFC3339, getenv(EnvJobExpires)); err == nil && now.After(expires) {
-		return TimedOut.Errorf("the Job expired at %s, before this pod started, so the store was not changed. "+
-			"If that time has not passed, correct the clock of the node", expires.Format(time.RFC3339))
+		return Advise(TimedOut.Errorf("by the clock of its node, this pod started after the Job had expired at %s, so the store was not changed",
+			expires.Format(time.RFC3339)), advice.CheckJobClock)
 	}
 	return nil
 }

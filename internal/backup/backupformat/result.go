@@ -14,13 +14,15 @@ const MaxResultSize = 4096
 // maxMessageBytes limits Result.Message, to leave room for the other fields.
 const maxMessageBytes = 1500
 
-const truncatedWarning = "see the log of the Job"
+const truncatedWarning = "the cause is only in the log of the Job"
 
 // Result is the outcome of a Job, which the Job writes as its termination message.
 type Result struct {
 	// Reason and Message describe a failure. Both are empty on success.
 	Reason  Reason `json:"reason,omitempty"`
 	Message string `json:"message,omitempty"`
+	// Advice names entries of package advice; see Advise. An older release has its advice in Message instead.
+	Advice []string `json:"advice,omitempty"`
 	// Warning explains why a successful Check or Probe could not delete objects.
 	Warning string `json:"warning,omitempty"`
 	// Location is the URL of the backup's data, or of the store.
@@ -66,6 +68,9 @@ type Recovery struct {
 	Backup string `json:"backup,omitempty"`
 	// Problem explains why a recovery would stop, or would not take the newest backup of the running cluster.
 	Problem string `json:"problem,omitempty"`
+	// Reason and Advice belong to Problem, as those of a Result belong to its Message.
+	Reason Reason   `json:"reason,omitempty"`
+	Advice []string `json:"advice,omitempty"`
 	// Point is the state that the archive after Backup would reach, or nil if only Backup would be restored.
 	Point *Point `json:"point,omitempty"`
 	// Fork is set if Point is in a timeline that has no backup, and that the catalog therefore lacks.
@@ -96,7 +101,8 @@ func DecodeResult(text []byte) (Result, error) {
 func (r Result) Encode() []byte {
 	r.Message, r.Warning = truncateMessage(r.Message), truncateMessage(r.Warning)
 	if r.Recovery != nil {
-		r.Recovery = &Recovery{r.Recovery.Backup, truncateMessage(r.Recovery.Problem), r.Recovery.Point, nil} // Only the plugin shows a fork.
+		r.Recovery = new(*r.Recovery)
+		r.Recovery.Problem, r.Recovery.Fork = truncateMessage(r.Recovery.Problem), nil // Only the plugin shows a fork.
 	}
 	if r.Manifest != nil && r.Manifest.Encryption != nil {
 		m := *r.Manifest

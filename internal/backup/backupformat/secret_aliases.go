@@ -28,7 +28,7 @@ func ResolveAliases(data map[string][]byte) (map[string][]byte, error) {
 		case len(other) == 0:
 			resolved[key], source[key] = value, alias
 		case !bytes.Equal(value, other):
-			return nil, fmt.Errorf("the keys %s and %s have different values: remove one of them", cmp.Or(source[key], key), alias)
+			return nil, fmt.Errorf("the keys %s and %s have different values", cmp.Or(source[key], key), alias)
 		}
 	}
 	return resolved, nil

@@ -45,12 +45,12 @@ func (m Manifest) signedPayload() []byte {
 func ParsePrivateKey(text []byte) (ed25519.PrivateKey, error) {
 	block, _ := pem.Decode(text)
 	if block == nil {
-		return nil, errors.New("the private key is not PEM: make one with openssl genpkey -algorithm ed25519")
+		return nil, errors.New("the private key is not PEM, as openssl genpkey -algorithm ed25519 writes it")
 	}
 	parsed, err := x509.ParsePKCS8PrivateKey(block.Bytes)
 	key, ok := parsed.(ed25519.PrivateKey)
 	if err != nil || !ok {
-		return nil, errors.New("the private key is no Ed25519 key: make one with openssl genpkey -algorithm ed25519")
+		return nil, errors.New("the private key is not an Ed25519 key")
 	}
 	return key, nil
 }
@@ -61,12 +61,12 @@ func ParsePublicKeys(text []byte) (keys []ed25519.PublicKey, _ error) {
 		parsed, err := x509.ParsePKIXPublicKey(block.Bytes)
 		key, ok := parsed.(ed25519.PublicKey)
 		if err != nil || !ok {
-			return nil, errors.New("the public key is no Ed25519 key: get it with openssl pkey -pubout")
+			return nil, errors.New("the public key is not an Ed25519 key")
 		}
 		keys = append(keys, key)
 	}
 	if len(keys) == 0 {
-		return nil, errors.New("the public key is not PEM: get it with openssl pkey -pubout")
+		return nil, errors.New("the public key is not PEM, as openssl pkey -pubout writes it")
 	}
 	return keys, nil
 }

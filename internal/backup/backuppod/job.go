@@ -21,6 +21,8 @@ import (
 // ScratchMount is the mount of the directory for large temporary files.
 var ScratchMount = corev1.VolumeMount{Name: "scratch", MountPath: "/scratch"}
 
+const credentialsVolume = "store-credentials"
+
 // Settings holds the inputs of a Job besides its store and its request.
 type Settings struct {
 	// Image contains cmd/backup.
@@ -157,7 +159,7 @@ func (p *podBuilder) mountStore(store v1alpha1.EtcdBackupStoreSpec, r *backupfor
 		r.Store.URL = "file://" + p.mount(storeMount, claim) + strings.TrimSuffix(strings.TrimPrefix(store.URL, volumeScheme+pvc), "/")
 	}
 	if store.SecretName != "" {
-		r.Paths.Credentials = p.mountSecret("store-credentials", store.SecretName, nil)
+		r.Paths.Credentials = p.mountSecret(credentialsVolume, store.SecretName, nil)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/timeline"
 )
 
@@ -110,9 +111,10 @@ func (cs candidates) selectNewest() (candidate, error) {
 	}
 	var choices []string
 	for _, head := range heads[:min(len(heads), maxChoices)] {
-		choices = append(choices, fmt.Sprintf("For %s, %s", head.describe(), excludeAdvice(cs.rivalsOf(head))))
+		choices = append(choices, describeExclude(cs.rivalsOf(head)...)+" selects "+head.describe())
 	}
-	return candidate{}, backupformat.CompetingTimelines.Errorf("%d timelines compete, so choose one. %s", len(heads), strings.Join(choices, ". "))
+	err := backupformat.CompetingTimelines.Errorf("%d timelines compete. %s", len(heads), strings.Join(choices, ". "))
+	return candidate{}, backupformat.Advise(err, advice.ExcludeFromRestore)
 }
 
 // rivalsOf returns the timelines to exclude so that head is selected. Excluding one can uncover its parent.

@@ -52,7 +52,7 @@ func (r Reader) checkOwnRecovery(ctx context.Context, request backupformat.Reque
 	case request.Selection.IsEmpty():
 		return nil, nil
 	case keysErr != nil:
-		return &backupformat.Recovery{Problem: keysErr.Error()}, nil //nolint:nilerr // A recovery would stop with this error.
+		return new(newRecovery(keysErr)), nil // A recovery would stop with this error.
 	}
 	var newest *backupformat.Manifest
 	if i := slices.IndexFunc(l.Backups, func(m backupformat.Manifest) bool { return m.Timeline.ID != 0 && m.Timeline.ID == request.Timeline.ID }); i >= 0 {

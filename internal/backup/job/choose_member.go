@@ -26,23 +26,21 @@ func selectCandidates(ctx context.Context, source Source, clusterID string, allo
 		return nil, err
 	}
 	if err != nil {
-		return nil, backupformat.NoMember.Errorf("no member can be read: %w. See the condition Ready of the EtcdCluster. "+
-			"If it is True, check the network from the Job's pod to the members: a namespace that denies egress needs spec.networkPolicy.egress: Restricted", err)
+		return nil, backupformat.NoMember.Errorf("no member can be read: %w", err)
 	}
 	list, quorumErr := source.Members(ctx)
 	if quorumErr != nil && !allowNoQuorum {
-		return nil, backupformat.NoQuorum.Errorf("the cluster has no quorum: %d of its members answer: %w. "+
-			"Recover it, or set spec.withoutQuorum to true in a new EtcdBackup", len(statuses), quorumErr)
+		return nil, backupformat.NoQuorum.Errorf("%d members answer, but cannot confirm that the cluster has a quorum (%w)", len(statuses), quorumErr)
 	}
 	voters := eligibleVoters(statuses, list, quorumErr == nil)
 	if len(voters) == 0 {
 		return nil, backupformat.NoMember.Errorf("no member can be read: each of the %d that answer is a learner, has no leader, has a CORRUPT alarm, "+
-			"or is not in the member list. See the conditions of the EtcdCluster, or etcdctl endpoint status", len(statuses))
+			"or is not in the member list", len(statuses))
 	}
 	for _, v := range voters {
 		if clusterID != "" && v.ClusterID.String() != clusterID {
-			return nil, backupformat.WrongCluster.Errorf("cluster %s answers at %s, but this backup is of cluster %s: "+
-				"a restore may have replaced the data since it began", v.ClusterID, v.Endpoint, clusterID)
+			return nil, backupformat.WrongCluster.Errorf("cluster %s answers at %s, but this backup is of cluster %s. "+
+				"A restore may have replaced the data since it began", v.ClusterID, v.Endpoint, clusterID)
 		}
 	}
 	if quorumErr != nil {

@@ -6,7 +6,6 @@ import (
 	"context"
 	"crypto/ed25519"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -31,12 +30,11 @@ func ReadManifest(ctx context.Context, st Store, name string) (backupformat.Mani
 	}
 	m, err := backupformat.Decode(text)
 	if formatErr, ok := errors.AsType[backupformat.UnknownFormatError](err); ok {
-		return backupformat.Manifest{}, backupformat.UnknownFormat.Errorf("backup %s was left unchanged: %w. "+
-			"Upgrade Quorate to %s, or a later one", st.URL(name), formatErr, cmp.Or(formatErr.Release, "the release that wrote it"))
+		return backupformat.Manifest{}, backupformat.UnknownFormat.Errorf("backup %s, written by %s, was left unchanged: %w",
+			st.URL(name), cmp.Or(formatErr.Release, "an unknown release"), formatErr)
 	}
 	if err != nil {
-		return backupformat.Manifest{}, backupformat.BrokenManifest.Errorf(
-			"%s cannot be relied on: restore it from a copy, or delete the backup: %w", st.URL(key), err)
+		return backupformat.Manifest{}, backupformat.BrokenManifest.Errorf("%s is invalid (%w)", st.URL(key), err)
 	}
 	if m.Name != name {
 		return backupformat.Manifest{}, backupformat.BrokenManifest.Errorf(
@@ -71,12 +69,12 @@ func Commit(ctx context.Context, st Store, saved SaveResult, verification backup
 	}
 	key := backupformat.ManifestName(m.Name)
 	if err := st.PutBytes(ctx, key, true, text); err != nil && store.ReasonOf(err) != backupformat.ObjectExists {
-		return SaveResult{}, fmt.Errorf("commit %s: %w", m.Name, err)
+		return SaveResult{}, addContext(err, "commit %s", m.Name)
 	}
 	// ObjectExists can be the response to a retry of this Job's own write, so compare the content.
 	written, err := st.GetBytes(ctx, key, backupformat.MaxManifestSize)
 	if err != nil {
-		return SaveResult{}, fmt.Errorf("read the manifest of %s back: %w", m.Name, err)
+		return SaveResult{}, addContext(err, "read the manifest of %s back", m.Name)
 	}
 	if !bytes.Equal(written, text) {
 		return SaveResult{}, backupformat.NameTaken.Errorf("another Job has written %s meanwhile", st.URL(key))
@@ -95,14 +93,14 @@ func checkOwnSignature(st Store, existing backupformat.Manifest, signer ed25519.
 	if signer == nil || existing.SignedBy(signer.Public().(ed25519.PublicKey)) {
 		return nil
 	}
-	return backupformat.NotTrusted.Errorf("%s has a manifest that was not signed with this Job's key: "+
-		"another Job has written it, or somebody else who can write to the store. Make a new backup, and look who can", st.URL(existing.Name))
+	return backupformat.NotTrusted.Errorf("%s has a manifest that was not signed with this Job's key, "+
+		"so another Job or program has written it", st.URL(existing.Name))
 }
 
 // reuseCommitted returns the existing manifest if it describes the same backup as m, and a NameTaken error otherwise.
 func reuseCommitted(st Store, existing, m backupformat.Manifest, tag string) (SaveResult, error) {
 	if existing.Stored != m.Stored || existing.Cluster != m.Cluster {
-		return SaveResult{}, backupformat.NameTaken.Errorf("%s is another backup, of %s: choose another name",
+		return SaveResult{}, backupformat.NameTaken.Errorf("%s is another backup, of %s",
 			st.URL(m.Name), existing.CreatedAt.Format(time.RFC3339))
 	}
 	return SaveResult{Manifest: existing, Tag: tag, Existing: true}, nil
@@ -112,7 +110,7 @@ func reuseCommitted(st Store, existing, m backupformat.Manifest, tag string) (Sa
 func checkDataUnchanged(ctx context.Context, st Store, saved SaveResult) error {
 	data, err := st.Stat(ctx, saved.Manifest.DataKey())
 	if err != nil {
-		return fmt.Errorf("commit %s: %w", saved.Manifest.Name, err)
+		return addContext(err, "commit %s", saved.Manifest.Name)
 	}
 	if data.Tag != saved.Tag || data.Size != saved.Manifest.Stored.Size {
 		return backupformat.ObjectExists.Errorf("%s was replaced after it was read back", st.URL(saved.Manifest.DataKey()))

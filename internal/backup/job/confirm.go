@@ -86,8 +86,7 @@ func findMatchingPair(
 	}
 	for _, w := range collected[1:] {
 		if collected[0].conflictsWith(w) && !allowMismatch {
-			return voterHash{}, nil, backupformat.KeysDiffer.Errorf("the keys of members %s and %s differ at revision %d, and no two members agree: "+
-				"nobody knows which are right. For an EtcdCluster, its condition Ready says what to do; spec.withoutQuorum: true saves what one of them has",
+			return voterHash{}, nil, backupformat.KeysDiffer.Errorf("the keys of members %s and %s differ at revision %d, and no two members agree",
 				first.Name, w.member.Name, fetcher.revision)
 		}
 	}

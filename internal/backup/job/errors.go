@@ -3,9 +3,12 @@ package job
 import (
 	"context"
 	"errors"
+	"fmt"
+	"strings"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/store"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 )
 
@@ -39,4 +42,22 @@ func isTransient(err error) bool {
 func isStoreError(err error) bool {
 	_, ok := errors.AsType[*store.Error](err)
 	return ok
+}
+
+// addContext says what has failed. It leaves an error of the store as it is, because that names its operation and its object.
+func addContext(err error, format string, args ...any) error {
+	if isStoreError(err) {
+		return err
+	}
+	return fmt.Errorf("%s: %w", fmt.Sprintf(format, args...), err)
+}
+
+// describeExclude begins a sentence about the effect of further entries in exclude. Only the Job knows them, so they belong to the cause.
+func describeExclude(entries ...string) string {
+	return `Adding exclude: ["` + strings.Join(entries, `", "`) + `"]`
+}
+
+// offerExclude adds to err the effect of further entries in exclude, and the advice to add them.
+func offerExclude(err error, effect string, entries ...string) error {
+	return backupformat.Advise(fmt.Errorf("%w. %s %s", err, describeExclude(entries...), effect), advice.ExcludeFromRestore)
 }

@@ -3,11 +3,11 @@ package job
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 )
@@ -20,8 +20,6 @@ type ExternalSource struct {
 	Source
 	// VerifyWith is the release line of the etcd that will verify the snapshot, or empty.
 	VerifyWith string
-	// EndpointsIn says where the user has listed the endpoints.
-	EndpointsIn string
 }
 
 // Statuses implements Source. It fails unless the members that respond form one cluster of a supported release.
@@ -34,8 +32,8 @@ func (e ExternalSource) Statuses(ctx context.Context) ([]etcdclient.MemberStatus
 	seen := map[etcd.MemberID]bool{}
 	for _, s := range statuses {
 		if first := statuses[0]; s.ClusterID != first.ClusterID {
-			return nil, backupformat.DifferentClusters.Errorf("%s belongs to etcd cluster %s, and %s to cluster %s. "+
-				"List only the members of one cluster in %s", first.Endpoint, first.ClusterID, s.Endpoint, s.ClusterID, e.EndpointsIn)
+			return nil, backupformat.DifferentClusters.Errorf("%s belongs to etcd cluster %s, and %s to cluster %s",
+				first.Endpoint, first.ClusterID, s.Endpoint, s.ClusterID)
 		}
 		s.Version, _, _ = strings.Cut(s.Version, "-") // Distributions add a suffix.
 		if err := e.checkVersion(s); err != nil {
@@ -51,15 +49,11 @@ func (e ExternalSource) Statuses(ctx context.Context) ([]etcdclient.MemberStatus
 func (e ExternalSource) checkVersion(s etcdclient.MemberStatus) error {
 	v, err := etcd.ParseVersion(s.Version)
 	if err != nil || v.Compare(etcd.OldestReadable) < 0 {
-		return backupformat.UnsupportedEtcd.Errorf("%s runs etcd %.20q, and Quorate needs %s or later. Upgrade it, or use etcdctl snapshot save",
-			s.Endpoint, s.Version, etcd.OldestReadable.Line())
+		return backupformat.UnsupportedEtcd.Errorf("%s runs etcd %.20q, and Quorate needs %s or later", s.Endpoint, s.Version, etcd.OldestReadable.Line())
 	}
-	readers, advice := v.ReaderLines(), "Set verification to Hash in the schedule or a new EtcdBackup"
-	if e.VerifyWith == "" || slices.Contains(readers, e.VerifyWith) {
+	if e.VerifyWith == "" || slices.Contains(v.ReaderLines(), e.VerifyWith) {
 		return nil
 	}
-	if len(readers) > 0 {
-		advice = fmt.Sprintf("Set spec.external.verifyWith to %q, or verification to Hash, in the schedule or a new EtcdBackup", readers[0])
-	}
-	return backupformat.UnsupportedEtcd.Errorf("%s runs etcd %s, whose data etcd %s cannot read. %s", s.Endpoint, v, e.VerifyWith, advice)
+	return backupformat.Advise(backupformat.UnsupportedEtcd.Errorf("%s runs etcd %s, whose data etcd %s cannot read. %s",
+		s.Endpoint, v, e.VerifyWith, v.DescribeReaders()), advice.SetVerifyWith)
 }

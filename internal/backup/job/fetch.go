@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/store"
 	"github.com/quorate/quorate/internal/backup/stream"
+	"github.com/quorate/quorate/internal/lib/advice"
 )
 
 // Reader reads the backups and the archive in one store.
@@ -43,20 +44,20 @@ type Trust struct {
 func (t Trust) checkTrusted(st Store, m backupformat.Manifest) error {
 	switch {
 	case t.Encrypted && m.Encryption == nil:
-		return backupformat.NotTrusted.Errorf("%s is not encrypted, and its EtcdBackupStore requires that: it is older than the encryption, "+
-			"or somebody has put it there. %s", st.URL(m.Name), consentAdvice)
+		return backupformat.Advise(backupformat.NotTrusted.Errorf("%s is not encrypted, and its EtcdBackupStore requires that. "+
+			"It is older than the encryption, or somebody has put it there", st.URL(m.Name)), advice.AllowUnprotected)
 	case len(t.SignedBy) > 0 && !slices.ContainsFunc(t.SignedBy, m.SignedBy):
-		return backupformat.NotTrusted.Errorf("%s is not signed with a key that its EtcdBackupStore trusts. If the keys were rotated, "+
-			"apply the latest copy of their Secret, or update spec.trustedPublicKeys. Otherwise it is older than the signing, or somebody has put it there. %s",
-			st.URL(m.Name), consentAdvice)
+		return backupformat.Advise(backupformat.NotTrusted.Errorf("%s %s", st.URL(m.Name), unsignedCause), advice.TrustRotatedKey, advice.AllowUnprotected)
 	}
 	return nil
 }
 
-const consentAdvice = "If you know that it is yours, restore it by name with allowUnprotected: true"
+// unsignedCause follows the name of a backup or a segment.
+const unsignedCause = "is not signed with a key that its EtcdBackupStore trusts. " +
+	"The keys were rotated, it is older than the signing, or somebody has put it there"
 
 // deletedHint ends the error message for a backup that no longer exists.
-const deletedHint = "retention, or somebody else, has deleted it. Restore another backup"
+const deletedHint = "retention, or somebody else, has deleted it"
 
 // FetchResult describes the backup that Open, Read or Send has read.
 type FetchResult struct {
@@ -91,12 +92,12 @@ func (r Reader) readToEnd(ctx context.Context, s selected) (FetchResult, error) 
 		return fetched, nil
 	}
 	if err := drain(src); err != nil {
-		return FetchResult{}, fmt.Errorf("read %s: %w", fetched.Key, err)
+		return FetchResult{}, addContext(err, "read %s", fetched.Key)
 	}
 	fetched.Plain = src.Sums().Plain
 	if s.SHA256 != "" && fetched.Plain.SHA256 != s.SHA256 { // Without a manifest, the checksum is known only at the end.
-		return FetchResult{}, backupformat.NotTrusted.Errorf("%s has changed since it was verified: its SHA-256 is %s, and was %s. "+
-			"Restore from a copy that nothing overwrites", r.Store.URL(fetched.Key), fetched.Plain.SHA256, s.SHA256)
+		return FetchResult{}, backupformat.NotTrusted.Errorf("%s has changed since it was verified: its SHA-256 is %s, and was %s",
+			r.Store.URL(fetched.Key), fetched.Plain.SHA256, s.SHA256)
 	}
 	return fetched, nil
 }
@@ -179,8 +180,8 @@ func (r Reader) findManifest(ctx context.Context, name, sha256 string) (backupfo
 	case err != nil:
 		return m, err
 	case sha256 != "" && m.Plain.SHA256 != sha256:
-		return m, backupformat.NotTrusted.Errorf("%s is not the backup that was made: its database has SHA-256 %s, and %s was recorded: "+
-			"somebody has replaced it. Restore another backup, and find out who can write to the store", r.Store.URL(name), m.Plain.SHA256, sha256)
+		return m, backupformat.NotTrusted.Errorf("%s is not the backup that was made: its database has SHA-256 %s, and %s was recorded",
+			r.Store.URL(name), m.Plain.SHA256, sha256)
 	}
 	return m, r.Trust.checkTrusted(r.Store, m)
 }

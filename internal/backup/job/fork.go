@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/timeline"
 )
@@ -31,8 +32,8 @@ func (c candidate) storedBackup() backupformat.Manifest {
 // explainError adds the way out to the error of an unusable segment before the fork. It returns other errors unchanged.
 func (f *fork) explainError(err error) error {
 	if unusable, ok := errors.AsType[*archive.SegmentError](err); ok && unusable.Name.Timeline == f.parent.Timeline.ID {
-		return fmt.Errorf("%w. Timeline %s has no backup, and cannot be continued without it. To see the other choices, %s",
-			err, f.timeline, excludeAdvice([]string{unusable.Name.Base()}))
+		return offerExclude(fmt.Errorf("%w. Timeline %s has no backup, and cannot be continued without it", err, f.timeline),
+			"shows the other choices", unusable.Name.Base())
 	}
 	return err
 }
@@ -136,7 +137,7 @@ func (r Reader) checkNoTimelineWithoutBase(ctx context.Context, found view, sele
 		return nil
 	}
 	lost, cause := r.findFork(ctx, found, ids[0])
-	problem, outcome, undone := "has no backup to start from", "give up its writes", ""
+	problem, outcome, undone := "has no backup to start from", "gives up its writes", ""
 	if ReasonOf(cause) == backupformat.NotArchived {
 		problem += ", and " + cause.Error()
 	} else if cause != nil {
@@ -145,11 +146,12 @@ func (r Reader) checkNoTimelineWithoutBase(ctx context.Context, found view, sele
 	if selected.Name != "" {
 		connected, _ := found.segments.Continue(selected.Manifest, found.exclude)
 		period := archive.PeriodOf(selected.Manifest, connected)
-		outcome += " and use the timeline that reaches " + describeMoment(period.To, period.LastRevision)
+		outcome += " and uses the timeline that reaches " + describeMoment(period.To, period.LastRevision)
 		undone = describeUndone(lost.Timeline, selected.TimelineID(), period)
 	}
-	return backupformat.NotArchived.Errorf("timeline %s was archived until %s, but %s. If its cluster still runs, back it up. To %s, %s%s",
-		ids[0], backupformat.FormatMoment(found.segments.OfTimeline(ids[0]).End()), problem, outcome, excludeAdvice([]string{ids[0].String()}), undone)
+	end := backupformat.FormatMoment(found.segments.OfTimeline(ids[0]).End())
+	err := backupformat.NotArchived.Errorf("timeline %s was archived until %s, but %s", ids[0], end, problem)
+	return offerExclude(backupformat.Advise(err, advice.BackUpTimeline), outcome+undone, ids[0].String())
 }
 
 // describeUndone returns a sentence for advice that gives up a timeline in favor of an earlier one, or "". The earlier one may end
@@ -159,7 +161,7 @@ func describeUndone(givenUp timeline.Record, earlier etcd.ClusterID, reached bac
 	case isParent && reached.LastRevision > givenUp.ForkRevision && givenUp.Recoveries > 0:
 		return ". That includes the writes that the survivor lacked"
 	case isParent && reached.LastRevision > givenUp.ForkRevision:
-		return fmt.Sprintf(". That brings back the changes after revision %d, which a restore had undone. To leave them out, also set revision: %[1]d",
+		return fmt.Sprintf(". That brings back the changes after revision %d, which a restore had undone, unless revision: %[1]d is set too",
 			givenUp.ForkRevision)
 	case isParent && reached.LastRevision < givenUp.ForkRevision:
 		return fmt.Sprintf(". That also loses the revisions %d to %d", reached.LastRevision+1, givenUp.ForkRevision)

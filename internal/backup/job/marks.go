@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/records"
 )
 
@@ -60,9 +61,11 @@ func selectMark(before records.Mark, marks []records.Mark, at time.Time) (record
 		case next.Revision == before.Revision:
 			before.UnixMilli = at.UnixMilli()
 		case before.Revision != 0 && before.UnixMilli < at.UnixMilli() && next.UnixMilli-before.UnixMilli > archive.MaxMarkDistance.Milliseconds():
-			return records.Mark{}, backupformat.NotArchived.Errorf("the archive has the writes around %s, but not their times, because the archiver "+
-				"was not running. Choose %s, %s, or a revision between them", backupformat.FormatMoment(at),
-				describeMoment(time.UnixMilli(before.UnixMilli), before.Revision), describeMoment(time.UnixMilli(next.UnixMilli), next.Revision))
+			return records.Mark{}, backupformat.Advise(backupformat.NotArchived.Errorf("the archive has the writes around %s, but not their times, because the archiver "+
+				"was not running. %s, %s, and the revisions between them can be restored",
+				backupformat.FormatMoment(at),
+				describeMoment(time.UnixMilli(before.UnixMilli), before.Revision), describeMoment(time.UnixMilli(next.UnixMilli), next.Revision)),
+				advice.ChooseArchivedMoment)
 		}
 		break
 	}

@@ -90,7 +90,7 @@ func (r Reader) writeBase(ctx context.Context, base candidate, file string) erro
 	}
 	defer src.Close()
 	if err := writeFileAtomic(file, src); err != nil {
-		return fmt.Errorf("read %s: %w", base.DataKey(), err)
+		return addContext(err, "read %s", base.DataKey())
 	}
 	return nil
 }
@@ -146,13 +146,13 @@ func (r Reader) openMerged(ctx context.Context, s selected) (src *SnapshotReader
 	})
 	switch {
 	case errors.Is(err, archive.ErrBaseCompacted):
-		return nil, FetchResult{}, fmt.Errorf("%w. To start from the backup before it, %s", err, excludeAdvice([]string{path.Base(base.Name)}))
+		return nil, FetchResult{}, offerExclude(err, "starts from the backup before it", path.Base(base.Name))
 	case err != nil:
 		return nil, FetchResult{}, addSegmentAdvice(err, s.base.Manifest, s.plan.segments, !s.plan.target.AtLeastBase)
 	case s.SHA256 != "" && s.SHA256 != fetched.Plain.SHA256: // It is the checksum of the result, and not of the base.
 		_ = src.Close()
-		return nil, FetchResult{}, backupformat.NotTrusted.Errorf("%s or its archive has changed since it was verified: the result has SHA-256 %s, and had %s. "+
-			"Find out who can write to the store, and start again", r.Store.URL(base.Name), fetched.Plain.SHA256, s.SHA256)
+		return nil, FetchResult{}, backupformat.NotTrusted.Errorf("%s or its archive has changed since it was verified: the result has SHA-256 %s, and had %s",
+			r.Store.URL(base.Name), fetched.Plain.SHA256, s.SHA256)
 	}
 	return src, fetched, nil
 }

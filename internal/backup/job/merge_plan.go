@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/records"
 )
 
@@ -47,8 +48,8 @@ func (r Reader) planMerge(ctx context.Context, s backupformat.Selection, found v
 	case s.Revision != 0:
 		plan, err = r.planToRevision(ctx, base, connected, s.Revision)
 	case !s.HasMoment() && len(beyondGap) > 0:
-		return mergePlan{}, backupformat.NotArchived.Errorf("the archive lacks the revisions %d to %d, and no backup follows that gap. %s",
-			period.LastRevision+1, beyondGap[0].After, describeExclusion(period, beyondGap[0]))
+		return mergePlan{}, offerToEndBefore(backupformat.NotArchived.Errorf("the archive lacks the revisions %d to %d, and no backup follows that gap",
+			period.LastRevision+1, beyondGap[0].After), period, beyondGap[0])
 	case !s.HasMoment():
 		plan = planToEnd(connected)
 	case !s.At.After(connected.End()):
@@ -92,7 +93,7 @@ func (r Reader) repeatPlan(ctx context.Context, base candidate, point backupform
 	connected, _ := index.Continue(base.Manifest, nil)
 	last := slices.IndexFunc(connected, isLast)
 	if err == nil && last < 0 {
-		err = backupformat.NotArchived.Errorf("segments up to revision %d were deleted since it was selected. Bring them back, or start again", point.Revision)
+		err = backupformat.Advise(backupformat.NotArchived.Errorf("segments up to revision %d were deleted since it was selected", point.Revision), advice.AuditStore)
 	}
 	plan.segments = connected[:last+1]
 	return base, plan, err
@@ -106,14 +107,14 @@ func addSegmentAdvice(err error, base backupformat.Manifest, segments archive.In
 	}
 	period := archive.PeriodOf(base, segments[:max(0, slices.Index(segments, unusable.Name))])
 	if hasTarget {
-		return fmt.Errorf("%w. The nearest moment before it is %s. The segment is %s", err, describeMoment(period.To, period.LastRevision), unusable.Name.Key())
+		err = fmt.Errorf("%w. The nearest moment before it is %s. The segment is %s", err, describeMoment(period.To, period.LastRevision), unusable.Name.Key())
+		return backupformat.Advise(err, advice.ChooseArchivedMoment)
 	}
-	return fmt.Errorf("%w. %s", err, describeExclusion(period, unusable.Name))
+	return offerToEndBefore(err, period, unusable.Name)
 }
 
-func describeExclusion(reachable backupformat.Period, segment backupformat.SegmentName) string {
-	return fmt.Sprintf("To restore until %s and lose all later writes, %s", describeMoment(reachable.To, reachable.LastRevision),
-		excludeAdvice([]string{segment.Base()}))
+func offerToEndBefore(err error, reachable backupformat.Period, segment backupformat.SegmentName) error {
+	return offerExclude(err, "restores until "+describeMoment(reachable.To, reachable.LastRevision)+", and loses all later writes", segment.Base())
 }
 
 func describeMoment(at time.Time, revision int64) string {
@@ -148,5 +149,6 @@ func newNotArchivedError(s backupformat.Selection, periods []backupformat.Period
 	case len(ends):
 		place = "after the newest state"
 	}
-	return backupformat.NotArchived.Errorf("%s is %s in the store. The nearest moment that works is %s", name, place, strings.Join(nearest, " or "))
+	err := backupformat.NotArchived.Errorf("%s is %s in the store. The nearest moment that works is %s", name, place, strings.Join(nearest, " or "))
+	return backupformat.Advise(err, advice.ChooseArchivedMoment)
 }

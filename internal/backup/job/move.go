@@ -13,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/stream"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 )
@@ -73,7 +74,7 @@ func (m *Move) attempt(ctx context.Context, reader *etcdclient.Reader, source Ex
 	}
 	voters := slices.DeleteFunc(statuses, func(s etcdclient.MemberStatus) bool { return s.IsLearner })
 	if len(voters) == 0 {
-		return backupformat.NoMember.Errorf("only learners answer. List the voters in %s", source.EndpointsIn)
+		return backupformat.Advise(backupformat.NoMember.Errorf("only learners answer"), advice.ListVotersOfSource)
 	}
 	for member := sortByPreference(voters)[m.failures%len(voters)]; ; {
 		isFenced, err := m.checkAlarms(member)
@@ -105,12 +106,11 @@ func (m *Move) checkAlarms(member etcdclient.MemberStatus) (isFenced bool, _ err
 		if isFenced = alarm == (etcdclient.Alarm{Member: etcd.MemberID(m.Fence), Type: "CORRUPT"}); isFenced {
 			continue
 		}
-		advice := "Remove its cause, and disarm it"
+		err := backupformat.SourceRefused.Errorf("%s, which %s lists, has the alarm %s for member %s", member.Endpoint, MoveSecret, alarm.Type, alarm.Member)
 		if alarm.Member.Fence() != 0 {
-			advice = "It is the fence of another move: finish or undo that move"
+			return false, backupformat.Advise(fmt.Errorf("%w, which is the fence of another move", err), advice.EndOtherMove)
 		}
-		return false, backupformat.SourceRefused.Errorf("%s, which %s lists, has the alarm %s for member %s. %s",
-			member.Endpoint, MoveSecret, alarm.Type, alarm.Member, advice)
+		return false, backupformat.Advise(err, advice.DisarmSourceAlarm)
 	}
 	return isFenced, nil
 }

@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 )
 
 // ErrStoreEmpty means that the store has answered, and has no manifest, data or segment of the cluster.
@@ -44,7 +44,7 @@ func (r Reader) withSelected(ctx context.Context, selection backupformat.Selecti
 	if ReasonOf(err).IsOutage() {
 		return FetchResult{}, err
 	}
-	return FetchResult{}, fmt.Errorf("%w. %s", err, r.describeFallback(ctx, s))
+	return FetchResult{}, r.offerFallback(ctx, s, err)
 }
 
 // isUnusableBase reports whether an older backup may work where this error occurred.
@@ -61,8 +61,8 @@ func (r Reader) resolve(ctx context.Context, selection backupformat.Selection) (
 	}
 	switch {
 	case s.File != "" && (r.Trust.Encrypted || len(r.Trust.SignedBy) > 0):
-		return s, backupformat.NotTrusted.Errorf(
-			"%s is a plain file, and its EtcdBackupStore requires encryption or a signature. %s", r.Store.URL(s.File), consentAdvice)
+		return s, backupformat.Advise(backupformat.NotTrusted.Errorf(
+			"%s is a plain file, and its EtcdBackupStore requires encryption or a signature", r.Store.URL(s.File)), advice.AllowUnprotected)
 	case s.File != "":
 		return s, nil
 	case s.Name != "" && s.Point == nil:
@@ -80,7 +80,7 @@ func (r Reader) resolve(ctx context.Context, selection backupformat.Selection) (
 	if s.base, err = filterByMoment(selection, s.found.backups).selectNewest(); err == nil && s.base.problem == nil {
 		s.plan, err = r.planMerge(ctx, selection, s.found, s.base)
 	} else if s.HasMoment() && !s.base.archivedUntil.IsZero() && ReasonOf(s.base.problem) == backupformat.NotTrusted {
-		s.base.problem = fmt.Errorf("%w. %s", s.base.problem, archiveConsentAdvice)
+		s.base.problem = backupformat.Advise(s.base.problem, advice.UseKeylessStore)
 	}
 	return s, err
 }
@@ -94,15 +94,15 @@ func endsBefore(s backupformat.Selection, m backupformat.Manifest) bool {
 	return !s.At.IsZero() && m.CreatedAt.After(s.At) || s.Revision != 0 && m.Revision > s.Revision
 }
 
-// describeFallback reads older backups until one is intact, and explains how to select that one.
-func (r Reader) describeFallback(ctx context.Context, s selected) string {
+// offerFallback reads older backups until one is intact, and adds to the cause which exclusion selects that one.
+func (r Reader) offerFallback(ctx context.Context, s selected, cause error) error {
 	for exclude := []string{path.Base(s.base.Name)}; len(exclude) <= maxUnusable; {
 		found := s.found
 		found.backups = slices.DeleteFunc(found.backups.without(exclude), func(c candidate) bool { return c.fork != nil })
 		err := r.addForks(ctx, s.Selection, &found)
 		remaining := filterByMoment(s.Selection, found.backups)
 		if err == nil && len(remaining) == 0 {
-			return "No other backup can be restored"
+			return fmt.Errorf("%w. No other backup can be restored", cause)
 		}
 		var next candidate
 		if err == nil {
@@ -110,25 +110,22 @@ func (r Reader) describeFallback(ctx context.Context, s selected) string {
 		}
 		if err == nil && next.problem == nil {
 			if _, err = r.readToEnd(ctx, selected{base: candidate{Manifest: next.storedBackup()}}); err == nil {
-				outcome := "and lose all later writes"
+				outcome := "restores it, and loses all later writes"
 				connected, _ := found.segments.Continue(next.Manifest, s.Exclude)
 				if len(connected) > 0 {
-					outcome = "with its archive, which reaches " + describeMoment(connected.End(), connected.LastRevision())
+					outcome = "restores it with its archive, which reaches " + describeMoment(connected.End(), connected.LastRevision())
 				}
-				return fmt.Sprintf("The newest backup that works is %s. To restore it %s, %s%s", next.describe(), outcome, excludeAdvice(exclude),
-					describeUndone(s.base.Timeline, next.TimelineID(), archive.PeriodOf(next.Manifest, connected)))
+				return offerExclude(fmt.Errorf("%w. The newest backup that works is %s", cause, next.describe()),
+					outcome+describeUndone(s.base.Timeline, next.TimelineID(), archive.PeriodOf(next.Manifest, connected)), exclude...)
 			}
 		}
 		if err != nil && !ReasonOf(err).IsUnusableBackup() {
-			return fmt.Sprintf("Older backups were not checked (%s). To try them, %s", ReasonOf(err), excludeAdvice(exclude))
+			return offerExclude(fmt.Errorf("%w. Older backups were not checked (%s)", cause, ReasonOf(err)), "tries them", exclude...)
 		}
 		exclude = append(exclude, path.Base(next.Name))
 	}
-	return fmt.Sprintf("The %d backups before it cannot be restored either. To try older ones, set at or exclude", maxUnusable)
-}
-
-func excludeAdvice(entries []string) string {
-	return `add exclude: ["` + strings.Join(entries, `", "`) + `"] to spec.bootstrap.restore, or to the EtcdRestore`
+	return backupformat.Advise(fmt.Errorf("%w. The %d backups before it cannot be restored either, and older ones were not checked", cause, maxUnusable),
+		advice.ChooseArchivedMoment)
 }
 
 // maxClockSkew is how far a selected time may be ahead of the Job's clock.
@@ -144,7 +141,7 @@ func (r Reader) listCandidates(ctx context.Context, s backupformat.Selection) (v
 	if err == nil && s.NewCluster != "" && s.NewCluster+"/" != s.Dir() {
 		own, err = r.readView(ctx, s.NewCluster+"/", s.Exclude)
 		if newest, _ := own.backups.selectNewest(); isStoreError(newest.problem) { // It may be the cluster's newest data.
-			err = fmt.Errorf("%w. To give up this cluster's own backup, %s", newest.problem, excludeAdvice([]string{path.Base(newest.Name)}))
+			err = offerExclude(newest.problem, "gives up this cluster's own backup", path.Base(newest.Name))
 		}
 	}
 	if err == nil && s.NewCluster != "" {
@@ -166,8 +163,8 @@ func (r Reader) explainNoCandidate(ctx context.Context, s backupformat.Selection
 	case found.manifests > 0:
 		return backupformat.NoBackup.Errorf("exclude allows none of the %d backups in %s", found.manifests, url)
 	case found.hasData || own.manifests > 0:
-		return backupformat.NoBackup.Errorf("%s has no manifest, although the store has data of the cluster. "+
-			"Check clusterNamespace and clusterName, bring the manifests back, or move that data away", url)
+		return backupformat.Advise(backupformat.NoBackup.Errorf("%s has no manifest, although the store has data of the cluster", url),
+			advice.ListBackups, advice.AuditStore)
 	}
 	if err := cmp.Or(r.checkNoTimelineWithoutBase(ctx, found, candidate{}), r.checkNoTimelineWithoutBase(ctx, own, candidate{})); err != nil {
 		return err
@@ -180,12 +177,11 @@ func (r Reader) explainNoCandidate(ctx context.Context, s backupformat.Selection
 func confirmEmpty(ctx context.Context, st Store, directory string) error {
 	switch _, err := st.Stat(ctx, directory+".absent"); {
 	case err == nil:
-		return backupformat.Unreachable.Errorf("%s answers, but not as a store: check the endpoint, and any proxy before it", st.URL(""))
+		return backupformat.Unreachable.Errorf("%s answers, but not as a store", st.URL(""))
 	case ReasonOf(err) != backupformat.NotFound:
 		return err
 	}
-	return backupformat.NoBackup.Errorf("%s %w. Check the EtcdBackupStore, clusterNamespace and clusterName. "+
-		"To let a new cluster start without a backup, set spec.bootstrap.ifNoBackup to StartEmpty", st.URL(directory), ErrStoreEmpty)
+	return backupformat.Advise(backupformat.NoBackup.Errorf("%s %w", st.URL(directory), ErrStoreEmpty), advice.ListBackups, advice.StartWithoutBackup)
 }
 
 // checkNotBypassed returns an error if a whole timeline of a new cluster's own backups is not among the allowed ones.
@@ -195,6 +191,6 @@ func checkNotBypassed(own, allowed candidates) error {
 	if len(allowed) == 0 || len(bypassed) == 0 {
 		return nil
 	}
-	return backupformat.CompetingTimelines.Errorf("at, revision, clusterName or clusterNamespace bypasses this cluster's own backup %s. "+
-		"To continue from that backup, remove these fields. To give it up, %s", bypassed[0].describe(), excludeAdvice(bypassed.timelines()))
+	err := backupformat.CompetingTimelines.Errorf("at, revision, clusterName or clusterNamespace bypasses this cluster's own backup %s", bypassed[0].describe())
+	return offerExclude(backupformat.Advise(err, advice.SelectOwnNewest), "gives that backup up", bypassed.timelines()...)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/store"
+	"github.com/quorate/quorate/internal/lib/advice"
 )
 
 // Probe lists the store. Unless directory is empty, it also writes a small object there, reads it back and deletes it. A store
@@ -26,7 +27,8 @@ func Probe(ctx context.Context, st Store, directory string) (warning string, _ e
 	case err != nil:
 		return "", err
 	case string(stored) != content:
-		return "", backupformat.Damaged.Errorf("%s returns other data than was written: check the endpoint, and any proxy before it", st.URL(""))
+		return "", backupformat.Advise(backupformat.Damaged.Errorf("%s returns other data than was written", st.URL("")),
+			advice.SetStoreEndpoint, advice.CheckStoreServer)
 	case store.IsRefusal(deleteErr):
 		return deleteErr.Error(), nil
 	}

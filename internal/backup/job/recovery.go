@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 )
 
 // recoveryRefusals are the reasons that come from the contents of a store, and not from the access to it.
@@ -23,13 +24,14 @@ func (r Reader) CheckRecovery(ctx context.Context, selection backupformat.Select
 	switch {
 	case err != nil:
 	case s.base.problem != nil:
-		err = fmt.Errorf("%w. To skip it, %s", s.base.problem, excludeAdvice([]string{path.Base(s.base.Name)}))
+		err = offerExclude(s.base.problem, "skips it", path.Base(s.base.Name))
 	default:
 		err = r.checkSample(ctx, s)
 	}
 	switch reason := ReasonOf(err); {
 	case err == nil:
-		recovery := backupformat.Recovery{Backup: s.base.Name, Problem: compareWithNewest(selection, s.base, newest), Point: s.plan.point()}
+		recovery := newRecovery(compareWithNewest(selection, s.base, newest))
+		recovery.Backup, recovery.Point = s.base.Name, s.plan.point()
 		if t := s.base.Timeline; s.base.fork != nil {
 			recovery.Fork = &backupformat.ForkPeriod{Timeline: t.ID, Revision: t.ForkRevision, Period: archive.PeriodOf(s.base.Manifest, s.plan.segments)}
 		}
@@ -37,9 +39,17 @@ func (r Reader) CheckRecovery(ctx context.Context, selection backupformat.Select
 	case errors.Is(err, ErrStoreEmpty) && newest == nil:
 		return backupformat.Recovery{}, nil
 	case reason.IsUnusableBackup() || slices.Contains(recoveryRefusals, reason):
-		return backupformat.Recovery{Problem: err.Error()}, nil
+		return newRecovery(err), nil
 	}
 	return backupformat.Recovery{}, err
+}
+
+// newRecovery returns a Recovery with this problem, which may be nil.
+func newRecovery(problem error) backupformat.Recovery {
+	if problem == nil {
+		return backupformat.Recovery{}
+	}
+	return backupformat.Recovery{Problem: problem.Error(), Reason: ReasonOf(problem), Advice: backupformat.AdviceOf(problem)}
 }
 
 // Preview describes the state that Read would restore, and checks only the sample that CheckRecovery does. The selection must name
@@ -86,20 +96,18 @@ func (r Reader) checkSegments(ctx context.Context, base backupformat.Manifest, s
 	return nil
 }
 
-// compareWithNewest explains why another backup than the running cluster's newest was selected, or returns "". A later backup of
+// compareWithNewest explains why another backup than the running cluster's newest was selected, or returns nil. A later backup of
 // the same timeline is no problem: it was completed during the check.
-func compareWithNewest(s backupformat.Selection, selected candidate, newest *backupformat.Manifest) string {
+func compareWithNewest(s backupformat.Selection, selected candidate, newest *backupformat.Manifest) error {
 	if newest == nil || selected.TimelineID() == newest.TimelineID() && !selected.CreatedAt.Before(newest.CreatedAt) {
-		return ""
+		return nil
 	}
-	problem := fmt.Sprintf("it selects %s instead of %s", selected.describe(), path.Base(newest.Name))
+	problem := fmt.Errorf("it selects %s instead of %s", selected.describe(), path.Base(newest.Name))
 	switch {
-	case endsBefore(s, *newest) && s.Revision != 0:
-		return problem + ". Remove revision from spec.bootstrap.restore"
 	case endsBefore(s, *newest):
-		return problem + ". Remove at from spec.bootstrap.restore"
+		return backupformat.Advise(fmt.Errorf("%w, because spec.bootstrap.restore has at or revision", problem), advice.SelectOwnNewest)
 	case len(candidates{{Manifest: *newest}}.without(s.Exclude)) == 0:
-		return problem + ". Remove the latter, or its timeline, from exclude"
+		return backupformat.Advise(fmt.Errorf("%w, because exclude has the latter or its timeline", problem), advice.CorrectExclude)
 	}
-	return problem + ". To skip that timeline, " + excludeAdvice([]string{selected.TimelineID().String()})
+	return offerExclude(problem, "skips that timeline", selected.TimelineID().String())
 }

@@ -5,13 +5,13 @@ import (
 	"context"
 	"crypto/ed25519"
 	"errors"
-	"fmt"
 	"log/slog"
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/store"
 	"github.com/quorate/quorate/internal/backup/stream"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/timeline"
 )
 
@@ -59,7 +59,8 @@ func (o *SaveOptions) validateAndDefault() error {
 		return backupformat.BadRequest.Errorf("save %s: timeline %s is not that of cluster %q", o.Name, id, o.Cluster.ID)
 	}
 	if o.SnapshotPath != "" && o.Stream.Encrypted() && o.Identities.Empty() {
-		return backupformat.BadRequest.Errorf("save %s: to prove an encrypted backup by restoring it, the Secret must have identities as well as recipients", o.Name)
+		return backupformat.Advise(backupformat.BadRequest.Errorf("a trial restore cannot verify %s, because the Secret has no identities", o.Name),
+			advice.AddAgeIdentity)
 	}
 	o.Attempts = cmp.Or(o.Attempts, 5)
 	o.Backoff = cmp.Or(o.Backoff, time.Second)
@@ -158,15 +159,15 @@ func findCompletedBackup(ctx context.Context, st Store, o SaveOptions) (SaveResu
 		return SaveResult{}, err
 	}
 	if m.Cluster.UID != o.Cluster.UID || m.Cluster.Namespace != o.Cluster.Namespace || m.Cluster.Name != o.Cluster.Name {
-		return SaveResult{}, backupformat.NameTaken.Errorf("%s is a backup of cluster %s/%s with UID %s: choose another name or prefix",
+		return SaveResult{}, backupformat.NameTaken.Errorf("%s is a backup of cluster %s/%s with UID %s",
 			st.URL(o.Name), m.Cluster.Namespace, m.Cluster.Name, m.Cluster.UID)
 	}
 	if err := checkOwnSignature(st, m, o.Signer); err != nil {
 		return SaveResult{}, err
 	}
 	if o.Stream.Encrypted() && m.Encryption == nil {
-		return SaveResult{}, backupformat.NotTrusted.Errorf("%s has a manifest of a backup that is not encrypted, and this one shall be: "+
-			"somebody else has written it; look who may write to the store", st.URL(o.Name))
+		return SaveResult{}, backupformat.NotTrusted.Errorf("%s has a manifest of a backup that is not encrypted, unlike this one, "+
+			"so another Job or program has written it", st.URL(o.Name))
 	}
 	tag, err := verifyUpload(ctx, st, m, o, false) // another attempt may have written its own data since
 	if err != nil {
@@ -192,7 +193,7 @@ func deleteUncommittedData(ctx context.Context, st Store, name string) error {
 			return backupformat.ObjectExists.Errorf("another Job has written %s meanwhile: %w", st.URL(name), err)
 		}
 		if err := st.Delete(ctx, key); err != nil {
-			return fmt.Errorf("remove what an earlier attempt has left: %w", err)
+			return addContext(err, "remove what an earlier attempt has left")
 		}
 	}
 	return nil

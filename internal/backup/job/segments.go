@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/store"
+	"github.com/quorate/quorate/internal/lib/advice"
 )
 
 const (
@@ -33,7 +34,7 @@ func ListSegments(ctx context.Context, st Store, prefix string) (index archive.I
 		return len(index) <= maxSegments
 	})
 	if len(index) > maxSegments {
-		return nil, backupformat.TooLarge.Errorf("%s has more than %d segments. Delete the oldest ones", st.URL(prefix), maxSegments)
+		return nil, backupformat.TooLarge.Errorf("%s has more than %d segments, which is the limit for one cluster", st.URL(prefix), maxSegments)
 	}
 	slices.SortFunc(index, backupformat.SegmentName.Compare)
 	return index, err
@@ -66,8 +67,6 @@ func (r Reader) Visit(ctx context.Context, names []backupformat.SegmentName, vis
 	}
 	return nil
 }
-
-const archiveConsentAdvice = "For a moment from before the keys, use a second, read-only EtcdBackupStore with the same URL and without keys"
 
 var errSegmentTooLarge = backupformat.Damaged.Errorf("it is larger than a segment can be")
 
@@ -109,11 +108,9 @@ func (r Reader) readStored(ctx context.Context, name backupformat.SegmentName, m
 	case err != nil:
 		return refuse(err)
 	case len(r.Trust.SignedBy) > 0 && !slices.ContainsFunc(r.Trust.SignedBy, stored.SignedBy):
-		return refuse(backupformat.NotTrusted.Errorf("it is not signed with a key that its EtcdBackupStore trusts. " +
-			"If the keys were rotated, apply the latest copy of their Secret. " +
-			"Otherwise it is older than the signing, or somebody has put it there. " + archiveConsentAdvice))
+		return refuse(backupformat.Advise(backupformat.NotTrusted.Errorf("it %s", unsignedCause), advice.TrustRotatedKey, advice.UseKeylessStore))
 	case r.Trust.Encrypted && !stored.Encrypted:
-		return refuse(backupformat.NotTrusted.Errorf("it is not encrypted, and its EtcdBackupStore requires that. " + archiveConsentAdvice))
+		return refuse(backupformat.Advise(backupformat.NotTrusted.Errorf("it is not encrypted, and its EtcdBackupStore requires that"), advice.UseKeylessStore))
 	case stored.ContentBytes > maxBytes:
 		return refuse(errSegmentTooLarge)
 	default:

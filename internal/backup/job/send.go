@@ -3,7 +3,6 @@ package job
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"sync"
 
@@ -55,7 +54,7 @@ func (r Reader) send(ctx context.Context, s selected, targets []Target) (FetchRe
 		if errors.Is(ctx.Err(), context.Canceled) { // the Job was stopped, so do not blame a member
 			err = backupformat.Interrupted.Errorf("told to stop")
 		}
-		return FetchResult{}, fmt.Errorf("send %s: %w", fetched.Key, err)
+		return FetchResult{}, addContext(err, "send %s", fetched.Key)
 	}
 	return fetched, nil
 }

@@ -3,7 +3,6 @@ package job
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"sync/atomic"
 	"time"
@@ -56,7 +55,7 @@ func uploadSnapshot(ctx context.Context, source Source, st Store, o SaveOptions)
 		return err
 	})
 	if err != nil {
-		return backupformat.Manifest{}, fmt.Errorf("save %s: %w", o.Name, err)
+		return backupformat.Manifest{}, addContext(err, "save %s", o.Name)
 	}
 	m.SavedMillis, m.DurationMillis = time.Since(uploadStart).Milliseconds(), time.Since(start).Milliseconds()
 	return m, nil

@@ -2,7 +2,6 @@ package job
 
 import (
 	"context"
-	"fmt"
 	"io"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -15,7 +14,7 @@ import (
 func verifyUpload(ctx context.Context, st Store, m backupformat.Manifest, o SaveOptions, isOwn bool) (string, error) {
 	src, data, err := st.Get(ctx, m.DataKey())
 	if err != nil {
-		return "", fmt.Errorf("read %s back: %w", m.Name, err)
+		return "", addContext(err, "read %s back", m.Name)
 	}
 	defer func() { _ = src.Close() }()
 	if err := checkStoredSize(st, m, data); err != nil {
@@ -29,7 +28,7 @@ func verifyUpload(ctx context.Context, st Store, m backupformat.Manifest, o Save
 		err = decodeSnapshot(ctx, stored, m, o, isOwn)
 	}
 	if err != nil {
-		return "", fmt.Errorf("read %s back: %w", m.Name, err)
+		return "", addContext(err, "read %s back", m.Name)
 	}
 	return data.Tag, nil
 }

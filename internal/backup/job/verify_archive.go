@@ -51,7 +51,8 @@ func (r Reader) verifyArchive(ctx context.Context, base candidate, exclude []str
 	case err != nil:
 		return 0, &archiveError{err}
 	case got != want:
-		return 0, &archiveError{backupformat.Damaged.Errorf("it leads from %s to other keys than %s has at revision %d. Do not restore a moment between the two",
+		return 0, &archiveError{backupformat.Damaged.Errorf("it leads from %s to other keys than %s has at revision %d, "+
+			"so a moment between the two may be restored wrongly",
 			path.Base(previous.Name), path.Base(base.Name), base.Revision)}
 	}
 	return len(later) + len(between), nil

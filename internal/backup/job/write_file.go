@@ -43,7 +43,7 @@ type diskErrorWriter struct{ f *os.File }
 func (d diskErrorWriter) Write(p []byte) (int, error) {
 	n, err := d.f.Write(p)
 	if err != nil {
-		return n, backupformat.DiskFailed.Errorf("keep the snapshot: %w. Free disk space on the node, or choose another node with job.nodeSelector", err)
+		return n, backupformat.DiskFailed.Errorf("keep the snapshot: %w", err)
 	}
 	return n, nil
 }

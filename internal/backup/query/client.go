@@ -37,6 +37,8 @@ type Client struct {
 	Archive Archive
 	// OnWait, unless it is nil, is called at each sign of life before an answer.
 	OnWait func()
+	// DescribeFailure, unless it is nil, returns the text of an error that the Job reports, with its advice.
+	DescribeFailure func(backupformat.Result) string
 
 	transport *http.Transport
 	token     transfer.Token
@@ -173,9 +175,16 @@ func call[T any](ctx context.Context, c *Client, path string, q any, readRest fu
 		_, _ = io.Copy(io.Discard, reader) // Otherwise the next query would need a new port-forward.
 	}
 	if response.Reason != "" {
-		return none, response.Reason.Errorf("%s", bounds.SanitizeText(response.Message))
+		return none, c.newFailure(backupformat.Result{Reason: response.Reason, Message: response.Message, Advice: response.Advice})
 	}
 	return response.Answer, cmp.Or(ctx.Err(), err)
+}
+
+func (c *Client) newFailure(r backupformat.Result) error {
+	if c.DescribeFailure == nil {
+		return r.Reason.Errorf("%s", bounds.SanitizeText(r.Message))
+	}
+	return r.Reason.Errorf("%s", c.DescribeFailure(r))
 }
 
 // disconnect closes the client after a failed request, unless the caller has canceled that.

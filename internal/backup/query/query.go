@@ -62,6 +62,8 @@ type Response[T any] struct {
 	Answer  T                   `json:"answer"`
 	Reason  backupformat.Reason `json:"reason,omitempty"`
 	Message string              `json:"message,omitempty"`
+	// Advice is as in backupformat.Result.
+	Advice []string `json:"advice,omitempty"`
 }
 
 // Interval is a period of time. In a query, a zero time stands for that end of the archive.

@@ -35,7 +35,7 @@ func newAzureClient(loc location, creds secretFiles, options azcore.ClientOption
 	serviceURL := loc.endpoint
 	if serviceURL == "" {
 		if account == "" {
-			return nil, newLocationError("Azure's storage account is not named: give its endpoint, https://ACCOUNT.blob.core.windows.net, or account-name in the Secret")
+			return nil, newLocationError("the store's Secret has neither account-name nor an endpoint such as https://ACCOUNT.blob.core.windows.net")
 		}
 		serviceURL = "https://" + account + ".blob.core.windows.net"
 	}
@@ -44,11 +44,11 @@ func newAzureClient(loc location, creds secretFiles, options azcore.ClientOption
 	switch {
 	case key != "":
 		if account == "" {
-			return nil, &Error{Reason: BadCredentials, Message: "the credentials have account-key and lack account-name: fix the Secret"}
+			return nil, newSecretError("has account-key, but lacks account-name")
 		}
 		sharedKey, err := azblob.NewSharedKeyCredential(account, key)
 		if err != nil {
-			return nil, &Error{Reason: BadCredentials, Message: "read credentials: account-key is not in base64: fix the Secret"}
+			return nil, &Error{Reason: BadCredentials, Message: "account-key in the store's Secret is not in base64"}
 		}
 		return container.NewClientWithSharedKeyCredential(containerURL, sharedKey, clientOptions)
 	case sas != "":

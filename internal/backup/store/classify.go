@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -19,6 +20,8 @@ import (
 	"gocloud.dev/gcerrors"
 	"golang.org/x/oauth2"
 
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
@@ -32,36 +35,35 @@ var (
 	errStalled     = errors.New("no progress in time")
 )
 
-// translateError converts an SDK error into an *Error that is safe to show to the user. op is the verb that starts the
-// message.
+// translateError converts an SDK error into an *Error that is safe to show to the user. op is the verb of the message.
 func (s *Store) translateError(op, key string, err error) error {
 	if _, translated := errors.AsType[*Error](err); translated || err == nil {
 		return err
 	}
-	reason, detail := classify(err)
-	if reason == Interrupted && errors.Is(err, errStalled) && s.location.scheme != schemeFile && s.bytesTransferred.Load() == 0 {
+	f := classify(err)
+	if f.reason == Interrupted && errors.Is(err, errStalled) && s.location.scheme != schemeFile && s.bytesTransferred.Load() == 0 {
 		// No byte was ever transferred, so the store is unreachable and was not interrupted.
-		reason = Unreachable
+		f.reason = Unreachable
 	}
-	if reason == NotFound && (op == opWrite || key == "" || op == "list") {
+	if f.reason == NotFound && (op == opWrite || key == "" || op == opList) {
 		// A write or a listing needs no existing object, so the bucket must be missing.
-		reason = WrongBucket
+		f.reason = WrongBucket
 	}
-	hint := s.selectHint(op, reason)
-	if _, hasAnswered := extractResponse(err); hasAnswered && reason == Interrupted {
-		hint = temporaryErrorHint
+	cause := cmp.Or(f.cause, causes[f.reason])
+	if s.location.scheme == schemeFile {
+		cause = cmp.Or(f.cause, volumeCauses[f.reason], cause)
 	}
-	if detail != "" {
+	if f.detail != "" {
 		// Redact first, because a truncated credential would not be recognized.
-		hint.cause += " (" + bounds.Truncate(bounds.SanitizeText(s.redactor.Replace(detail)), maxDetailBytes) + ")"
+		cause += " (" + bounds.Truncate(bounds.SanitizeText(s.redactor.Replace(f.detail)), maxDetailBytes) + ")"
 	}
-	e := &Error{Reason: reason, Message: fmt.Sprintf("%s %s: %s: %s", op, s.URL(key), hint.cause, hint.advice)}
+	e := &Error{Reason: f.reason, Message: fmt.Sprintf("cannot %s %s, because %s", op, s.URL(key), cause)}
 	for _, ctxErr := range []error{context.Canceled, context.DeadlineExceeded} {
 		if errors.Is(err, ctxErr) {
 			e.cause = ctxErr
 		}
 	}
-	return e
+	return backupformat.Advise(e, s.selectAdvice(op, f)...)
 }
 
 // withStallCause replaces err with errStalled if the stall timeout cancelled ctx.
@@ -72,140 +74,141 @@ func withStallCause(ctx context.Context, err error) error {
 	return err
 }
 
-// classify returns the reason for err and a detail from the store's response. The detail contains only the store's
-// explanation or a root cause, because the wrapping errors contain URLs, headers and bodies.
-func classify(err error) (Reason, string) {
+// classify judges err. The detail contains only the store's explanation or a root cause, because the wrapping errors contain URLs,
+// headers and bodies.
+func classify(err error) fault {
 	switch {
 	case errors.Is(err, errStalled):
-		return Interrupted, errStalled.Error()
+		return fault{reason: Interrupted, detail: errStalled.Error()}
 	case errors.Is(err, errNoIdentity):
-		return NoIdentity, ""
+		return fault{reason: NoIdentity}
 	case errors.Is(err, errNoDirectory):
-		return WrongBucket, errNoDirectory.Error()
+		return fault{reason: WrongBucket}
 	}
 	if tunnelErr, ok := errors.AsType[tunnelError](err); ok {
-		return Unreachable, tunnelErr.Error()
+		return fault{reason: Unreachable, detail: tunnelErr.Error()}
 	}
 	if response, ok := extractResponse(err); ok {
-		return response.reason(), response.describe()
+		return response.classify()
 	}
-	for _, classifier := range []func(error) (Reason, string, bool){classifyAuthError, classifyNetworkError, classifyFileError} {
-		if reason, detail, ok := classifier(err); ok {
-			return reason, detail
+	for _, classifier := range []func(error) fault{classifyAuthError, classifyTLSError, classifyNetworkError, classifyFileError} {
+		if f := classifier(err); f.reason != "" {
+			return f
 		}
 	}
 	switch gcerrors.Code(err) {
 	case gcerrors.NotFound:
-		return NotFound, ""
+		return fault{reason: NotFound}
 	case gcerrors.FailedPrecondition:
-		return Exists, ""
+		return fault{reason: Exists}
 	case gcerrors.PermissionDenied:
-		return AccessDenied, ""
+		return fault{reason: AccessDenied}
 	}
 	if errno, ok := errors.AsType[syscall.Errno](err); ok {
-		return Unknown, errno.Error()
+		return fault{reason: Unknown, detail: errno.Error()}
 	}
-	return Unknown, fmt.Sprintf("%T", rootCause(err))
+	return fault{reason: Unknown, detail: fmt.Sprintf("%T", rootCause(err))}
 }
 
-// classifyAuthError recognizes failures to obtain a token or a cloud identity.
-func classifyAuthError(err error) (Reason, string, bool) {
+// classifyAuthError recognizes failures to obtain a token or a cloud identity. Like the other classifiers, it returns zero for any other error.
+func classifyAuthError(err error) fault {
 	if tokenErr, ok := errors.AsType[*oauth2.RetrieveError](err); ok && tokenErr.Response != nil {
 		response := errorResponse{status: tokenErr.Response.StatusCode, code: tokenErr.ErrorCode}
-		reason := response.reason()
-		if reason != Interrupted && reason != ProxyDenied {
-			reason = BadCredentials
+		f := fault{reason: response.reason(), detail: strings.TrimSpace(response.describe() + " at the token's server")}
+		if f.reason == Interrupted {
+			return f.because("no access token was issued", advice.CheckStoreNetwork)
+		} else if f.reason != ProxyDenied {
+			f.reason = BadCredentials
 		}
-		return reason, strings.TrimSpace(response.describe() + " at the token's server"), true
+		return f
 	}
 	// Google's oauth2 package does not wrap the cause, so only its text is available.
 	if text := err.Error(); strings.Contains(text, "cannot fetch token") {
+		f := fault{reason: Unreachable}
 		switch {
 		case strings.Contains(text, "x509:"):
-			return UntrustedCertificate, "at the token's server", true
-		case strings.Contains(text, "dial tcp"):
-			return Unreachable, "the token's server", true
-		case strings.Contains(text, "timeout"), strings.Contains(text, "EOF"):
-			return Interrupted, "the token's server", true
+			return fault{reason: UntrustedCertificate, detail: "at the token's server"}
+		case !strings.Contains(text, "dial tcp") && (strings.Contains(text, "timeout") || strings.Contains(text, "EOF")):
+			f.reason = Interrupted
 		}
-		return Unreachable, "the token's server", true
+		return f.because("the token's server does not answer", advice.CheckStoreNetwork)
 	}
 	var authErr *azidentity.AuthenticationFailedError
 	var credentialErr interface{ NonRetriable() }
-	if errors.As(err, &authErr) || errors.As(err, &credentialErr) {
-		return NoIdentity, "", true
-	}
 	// The AWS SDK has no error type for missing credentials.
-	if text := err.Error(); strings.Contains(text, "get credentials") || strings.Contains(text, "get identity") ||
-		strings.Contains(text, "refresh cached credentials") {
-		return NoIdentity, "", true
+	if text := err.Error(); errors.As(err, &authErr) || errors.As(err, &credentialErr) || strings.Contains(text, "get credentials") ||
+		strings.Contains(text, "get identity") || strings.Contains(text, "refresh cached credentials") {
+		return fault{reason: NoIdentity}
 	}
-	return "", "", false
+	return fault{}
 }
 
-// classifyNetworkError recognizes TLS, DNS, connection and timeout errors.
-func classifyNetworkError(err error) (Reason, string, bool) {
-	var verifyErr *tls.CertificateVerificationError
-	var unknownCAErr x509.UnknownAuthorityError
-	var hostnameErr x509.HostnameError
-	var invalidCertErr x509.CertificateInvalidError
-	if errors.As(err, &verifyErr) || errors.As(err, &unknownCAErr) || errors.As(err, &hostnameErr) || errors.As(err, &invalidCertErr) {
-		return UntrustedCertificate, rootCause(err).Error(), true
+// classifyTLSError tells apart the faults of a certificate, because another CA cures only one of them.
+func classifyTLSError(err error) fault {
+	f := fault{reason: UntrustedCertificate, detail: strings.TrimPrefix(rootCause(err).Error(), "x509: ")}
+	switch {
+	case errors.As(err, new(x509.HostnameError)):
+		return f.because("the server's certificate is for another host", advice.SetStoreEndpoint, advice.CheckStoreServer)
+	case errors.As(err, new(x509.CertificateInvalidError)):
+		return f.because("the server's certificate is not valid", advice.CheckStoreServer)
+	case errors.As(err, new(*tls.CertificateVerificationError)), errors.As(err, new(x509.UnknownAuthorityError)):
+		return f
 	}
+	return fault{}
+}
+
+// classifyNetworkError recognizes DNS, connection and timeout errors.
+func classifyNetworkError(err error) fault {
 	if opErr, ok := errors.AsType[*net.OpError](err); ok && opErr.Op == "proxyconnect" {
-		return Unreachable, "at the proxy: " + rootCause(opErr).Error(), true
+		return fault{reason: Unreachable, detail: rootCause(opErr).Error()}.because("the proxy cannot be reached", advice.CheckStoreNetwork)
 	}
-	var recordErr tls.RecordHeaderError
-	if errors.As(err, &recordErr) || strings.Contains(err.Error(), "server gave HTTP response to HTTPS client") {
-		return Unreachable, "the server does not speak TLS: is the endpoint http:// instead of https://", true
+	if errors.As(err, new(tls.RecordHeaderError)) || strings.Contains(err.Error(), "server gave HTTP response to HTTPS client") {
+		return fault{reason: Unreachable}.because("the endpoint has https://, but the server does not speak TLS", advice.SetStoreEndpoint)
 	}
 	if dnsErr, ok := errors.AsType[*net.DNSError](err); ok {
-		return Unreachable, "no address for " + dnsErr.Name, true
+		return fault{reason: Unreachable, cause: "DNS gives no address for " + bounds.SanitizeText(dnsErr.Name), detail: dnsErr.Err}
 	}
 	if opErr, ok := errors.AsType[*net.OpError](err); ok {
 		if opErr.Op == "dial" {
-			return Unreachable, rootCause(opErr).Error(), true
+			return fault{reason: Unreachable, detail: rootCause(opErr).Error()}
 		}
-		return Interrupted, rootCause(opErr).Error(), true
+		return fault{reason: Interrupted, detail: rootCause(opErr).Error()}
 	}
 	var netErr net.Error
 	switch {
 	case errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF), errors.Is(err, net.ErrClosed),
 		errors.Is(err, syscall.ECONNRESET), errors.Is(err, syscall.EPIPE):
-		return Interrupted, "the connection was lost", true
+		return fault{reason: Interrupted}
 	case errors.Is(err, context.Canceled):
-		return Interrupted, "told to stop", true
+		return fault{reason: Interrupted, cause: "the Job was told to stop"}
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded), errors.As(err, &netErr) && netErr.Timeout():
-		return Interrupted, errStalled.Error(), true
+		return fault{reason: Interrupted}.because("the request timed out", advice.CheckStoreServer)
 	}
-	return "", "", false
+	return fault{}
 }
 
 // classifyFileError recognizes file system errors, and the equivalent errors of the GCS client.
-func classifyFileError(err error) (Reason, string, bool) {
-	detail := ""
+func classifyFileError(err error) (f fault) {
 	if errno, ok := errors.AsType[syscall.Errno](err); ok {
-		detail = errno.Error()
+		f.detail = errno.Error()
 	}
 	switch {
-	case errors.Is(err, storage.ErrBucketNotExist):
-		return WrongBucket, "", true
-	case errors.Is(err, syscall.ENOTDIR):
-		return WrongBucket, detail, true
+	case errors.Is(err, storage.ErrBucketNotExist), errors.Is(err, syscall.ENOTDIR):
+		return fault{reason: WrongBucket}
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, storage.ErrObjectNotExist):
-		return NotFound, "", true
+		return fault{reason: NotFound}
 	case errors.Is(err, fs.ErrExist):
-		return Exists, "", true
+		return fault{reason: Exists}
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT), errors.Is(err, syscall.EFBIG):
-		return StoreFull, detail, true
+		f.reason = StoreFull
 	case errors.Is(err, syscall.EROFS):
-		return ReadOnly, detail, true
+		f.reason = ReadOnly
 	case errors.Is(err, fs.ErrPermission):
-		return AccessDenied, detail, true
+		f.reason = AccessDenied
 	case errors.Is(err, syscall.EIO), errors.Is(err, syscall.ESTALE), errors.Is(err, syscall.ETIMEDOUT):
-		return Interrupted, detail, true
+		f.reason = Interrupted
 	}
-	return "", "", false
+	return f
 }
 
 // rootCause unwraps err completely. In particular, this removes the request's URL.

@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 )
 
 // The keys of a Secret with credentials.
@@ -59,19 +60,24 @@ func readCredentials(dir string) (secretFiles, error) {
 			continue
 		}
 		if err != nil {
-			return c, &Error{Reason: BadCredentials, Message: fmt.Sprintf("read credentials: %s: %v", name, errors.Unwrap(err))}
+			return c, newSecretError("has the unreadable key %s (%v)", name, errors.Unwrap(err))
 		}
 		// Provisioners write an empty session token for permanent credentials.
 		if text = bytes.TrimSpace(text); len(text) == 0 && backupformat.KeyAliases[name] != fileSessionToken || len(text) > maxCredentialBytes {
-			return c, &Error{Reason: BadCredentials, Message: fmt.Sprintf("read credentials: %s is empty or too large: fix the Secret", name)}
+			return c, newSecretError("has an empty or oversized key %s", name)
 		}
 		c[name] = text
 	}
 	c, err := backupformat.ResolveAliases(c)
 	if err != nil {
-		return nil, &Error{Reason: BadCredentials, Message: "read credentials: " + err.Error()}
+		return nil, newSecretError("is ambiguous, because %v", err)
 	}
 	return c, nil
+}
+
+// newSecretError reports a fault of the Secret that new credentials would not cure.
+func newSecretError(format string, args ...any) error {
+	return backupformat.Advise(&Error{Reason: BadCredentials, Message: "the store's Secret " + fmt.Sprintf(format, args...)}, advice.CorrectStoreSetting)
 }
 
 func (c secretFiles) get(name string) string { return string(c[name]) }
@@ -84,7 +90,7 @@ func (c secretFiles) getPair(first, second string) (a, b string, err error) {
 		if a == "" {
 			present, missing = second, first
 		}
-		return "", "", &Error{Reason: BadCredentials, Message: fmt.Sprintf("the credentials have %s and lack %s: fix the Secret", present, missing)}
+		return "", "", &Error{Reason: BadCredentials, Message: fmt.Sprintf("the store's Secret has %s, but lacks %s", present, missing)}
 	}
 	return a, b, nil
 }

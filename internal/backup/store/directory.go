@@ -31,8 +31,7 @@ const (
 
 // errInUse means that the file is locked, as the database of a running member is. A copy would mix data from different
 // moments, and would not be a valid database.
-var errInUse = &Error{Reason: Unknown, Message: "a process writes to this file, such as the etcd whose database it is: " +
-	"end that first, or make a backup of its cluster"}
+var errInUse = &Error{Reason: Unknown, Message: "the file cannot be copied while a process writes to it, such as the etcd whose database it is"}
 
 const writeBufferSize = 256 << 10
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 )
 
 // Reason is the cause of a failed store operation.
@@ -34,7 +35,7 @@ var (
 // Error is the error type of all store operations. It does not wrap the SDK's error, which may contain credentials.
 type Error struct {
 	Reason Reason
-	// Message names the operation, the location, the cause and the fix.
+	// Message is one sentence with the operation, the location and the cause.
 	Message string
 	// cause is the context's error, or nil.
 	cause error
@@ -69,61 +70,61 @@ func IsRefusal(err error) bool {
 	return reason == AccessDenied || reason == ReadOnly || reason == Refused || reason == ColdStorage
 }
 
-// hint explains a reason to the user.
-type hint struct{ cause, advice string }
-
-var hints = map[Reason]hint{
-	NotFound:       {"there is no such object", "check the name, and the URL of the EtcdBackupStore"},
-	Exists:         {"there is such an object already", "choose another name, or delete it first"},
-	AccessDenied:   {"the store denies access", "allow the credentials to list, read, write and delete objects there"},
-	BadCredentials: {"the credentials are not accepted", "fix the Secret, or the identity of the ServiceAccount"},
-	NoIdentity:     {"the Secret has no credentials, and the pod got no cloud identity", "fix the Secret, or the identity of the ServiceAccount"},
-	UntrustedCertificate: {"the server's certificate is not trusted",
-		"give the certificate of its authority as ca.crt in the store's Secret, and the endpoint by a name in the server's certificate"},
-	WrongBucket: {"there is no such bucket or directory, or it is in another region",
-		"create it, or fix endpoint and region; another URL needs a new EtcdBackupStore"},
-	StoreFull: {"there is no room left", "make room or raise the quota"},
-	ReadOnly:  {"the store takes no writes", "make it writable, or use another"},
-	Refused:   {"the store refuses the request", "correct the settings of the bucket, or the store's Secret"},
-	ProxyDenied: {"the proxy denies the connection",
-		"allow the host in the proxy; or, in the store's Secret, set https-proxy or http-proxy with user and password, or list the host under no-proxy"},
-	ColdStorage: {"it is in an archival storage class, such as S3 Glacier or Azure Archive",
-		"restore or rehydrate it in the store, and limit the lifecycle rule to backups that no recovery needs"},
-	Unreachable: {"nothing answers there", "fix the endpoint, or the network or proxy between"},
-	Interrupted: {"the connection was lost or made no progress", "try again, and look at the store's load and the network between"},
-	Unknown:     {"the request failed", "look at the store's own log"},
+// fault is the judgement of a failed request.
+type fault struct {
+	reason Reason
+	// cause follows "because". It is empty if the one in causes applies. detail quotes the store or the system, and may be empty.
+	cause, detail string
+	// advice is empty if the reason determines it.
+	advice []advice.Advice
 }
 
-// temporaryErrorHint replaces the hint for Interrupted if the store has answered, so that the connection is not blamed.
-var temporaryErrorHint = hint{"the store answers with an error that may be temporary", "try again, and look at the store's load and its own log"}
-
-// volumeHints overrides the hints that mention credentials or a log, because a volume has neither.
-var volumeHints = map[Reason]hint{
-	AccessDenied: {"the Job may not do this on the volume", "let the Job's user (by default 65532) read and write there"},
-	Unknown:      {"the operation failed", "check the volume, and the path in the store's URL"},
+// because returns the fault with a more specific cause.
+func (f fault) because(cause string, a ...advice.Advice) fault {
+	f.cause, f.advice = cause, a
+	return f
 }
 
-// selectHint returns the hint for a failed operation. A store reports a violated rule of the bucket like a missing
-// permission, so the advice names the rule that can apply to the operation.
-func (s *Store) selectHint(op string, reason Reason) hint {
-	h := hints[reason]
+// causes claim only what every fault with that reason shows.
+var causes = map[Reason]string{
+	NotFound:             "the object does not exist",
+	Exists:               "the object already exists",
+	AccessDenied:         "access is denied",
+	BadCredentials:       "the credentials are rejected",
+	NoIdentity:           "the Job has no credentials, and got no cloud identity",
+	UntrustedCertificate: "the server's certificate is not trusted",
+	WrongBucket:          "the server finds no such bucket",
+	StoreFull:            "the store has no space or quota left",
+	ReadOnly:             "the store does not allow this operation",
+	Refused:              "the store refuses the request",
+	ProxyDenied:          "the proxy denies the connection",
+	ColdStorage:          "it is in an archival storage class",
+	Unreachable:          "the connection cannot be established",
+	Interrupted:          "the connection was lost or made no progress",
+	Unknown:              "of an unexpected error",
+}
+
+// volumeCauses replaces the causes that mention a server or a connection.
+var volumeCauses = map[Reason]string{WrongBucket: "the store's path is not a directory", Interrupted: "the volume fails or makes no progress"}
+
+// selectAdvice returns the advice for a failed operation, or nil if the reason determines it. A store reports a violated rule of the
+// bucket like a missing permission, so the advice names the rule that can apply to the operation.
+func (s *Store) selectAdvice(op string, f fault) []advice.Advice {
 	switch {
-	case s.location.scheme == schemeFile:
-		return cmp.Or(volumeHints[reason], h)
-	case reason != AccessDenied && reason != Refused:
+	case f.cause == "" && (f.reason == Interrupted || f.reason == Unknown):
+		return []advice.Advice{cmp.Or(advice.CheckStoreNetwork.If(f.reason == Interrupted && s.location.scheme != schemeFile), advice.CheckStoreServer)}
+	case s.location.scheme == schemeFile, f.reason != AccessDenied && f.reason != Refused:
 	case op == opDelete:
-		h.advice = "if the object is locked, keep backups for longer than the lock lasts; otherwise allow the credentials to delete objects there"
-	case op == opAbortUploads:
-		h.advice = "allow s3:ListBucketMultipartUploads and s3:AbortMultipartUpload, or let a lifecycle rule of the bucket abort them"
+		return []advice.Advice{advice.AllowStoreDeletion}
 	case op == opWrite && s.location.scheme == schemeS3:
-		h.advice = "if the bucket requires encryption, set " + fileEncryption + " (and " + fileKMSKeyID + ") in the store's Secret; otherwise " + h.advice
+		return []advice.Advice{cmp.Or(advice.GrantStoreAccess.If(f.reason == AccessDenied), advice.CheckStoreServer), advice.SetStoreEncryption}
 	}
-	return h
+	return f.advice
 }
 
-// These operations have advice of their own. The values start the message.
+// These operations have a cause or advice of their own. The values follow "cannot".
 const (
-	opWrite        = "write"
-	opDelete       = "delete"
-	opAbortUploads = "abort unfinished uploads in"
+	opList   = "list"
+	opWrite  = "write"
+	opDelete = "delete"
 )

@@ -42,7 +42,7 @@ func (s *Store) GetBytes(ctx context.Context, key string, limit int64) ([]byte, 
 	}
 	defer func() { _ = r.Close() }()
 	if o.Size > limit {
-		return nil, &Error{Reason: Unknown, Message: fmt.Sprintf("read %s: it has %d bytes, and at most %d are read", s.URL(key), o.Size, limit)}
+		return nil, &Error{Reason: Unknown, Message: fmt.Sprintf("cannot read %s, because it has %d bytes, and the limit is %d", s.URL(key), o.Size, limit)}
 	}
 	return io.ReadAll(r)
 }

@@ -6,6 +6,9 @@ import (
 	"path"
 	"strings"
 	"time"
+
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 )
 
 // Options identifies a store and configures the connection to it.
@@ -55,11 +58,11 @@ func parseLocation(o Options) (location, error) {
 	// The error does not quote an invalid URL, which may contain a password.
 	u, err := url.Parse(o.URL)
 	if err != nil {
-		return location{}, newLocationError("the store's URL cannot be parsed: " +
-			"want s3://bucket/prefix, gs://bucket/prefix, azblob://container/prefix or file:///volume/prefix")
+		return location{}, newLocationError("the store's URL does not have the form " +
+			"s3://bucket/prefix, gs://bucket/prefix, azblob://container/prefix or file:///volume/prefix")
 	}
 	if u.User != nil || u.RawQuery != "" || u.Fragment != "" {
-		return location{}, newLocationError("the store's URL holds a user, a query or a fragment: credentials belong in the Secret, options in fields of their own")
+		return location{}, newLocationError("the store's URL must not have a user, a query or a fragment")
 	}
 	loc := location{scheme: scheme(u.Scheme), bucket: u.Host}
 	if loc.endpoint, err = normalizeEndpoint(o.Endpoint); err != nil {
@@ -69,16 +72,16 @@ func parseLocation(o Options) (location, error) {
 	switch loc.scheme {
 	case schemeS3, schemeGCS, schemeAzure:
 		if loc.bucket == "" {
-			return location{}, newLocationError(fmt.Sprintf("the store's URL %q names no bucket: want %s://bucket/prefix", o.URL, loc.scheme))
+			return location{}, newLocationError(fmt.Sprintf("the store's URL %q names no bucket", o.URL))
 		}
 	case schemeFile:
 		if u.Host != "" || !path.IsAbs(u.Path) || path.Clean(u.Path) == "/" {
-			return location{}, newLocationError(fmt.Sprintf("the store's URL %q is no volume: want file:///volume/prefix", o.URL))
+			return location{}, newLocationError(fmt.Sprintf("the store's URL %q does not have the form file:///volume/prefix", o.URL))
 		}
 		volume, rest, _ := strings.Cut(strings.TrimPrefix(path.Clean(u.Path), "/"), "/")
 		loc.bucket, prefix, loc.endpoint = "/"+volume, rest, ""
 	default:
-		return location{}, newLocationError(fmt.Sprintf("the store's URL begins with %q: want s3, gs, azblob or file", u.Scheme+"://"))
+		return location{}, newLocationError(fmt.Sprintf("the store's URL begins with %q, and not with s3, gs, azblob or file", u.Scheme+"://"))
 	}
 	loc.prefix, err = cleanPrefix(prefix + "/" + o.Prefix)
 	return loc, err
@@ -90,7 +93,7 @@ func cleanPrefix(prefix string) (string, error) {
 		switch part {
 		case "":
 		case ".", "..":
-			return "", newLocationError(fmt.Sprintf("the prefix %q has a part that is %q: name the place itself", prefix, part))
+			return "", newLocationError(fmt.Sprintf("the prefix %q has a part that is %q", prefix, part))
 		default:
 			parts = append(parts, part)
 		}
@@ -107,10 +110,10 @@ func normalizeEndpoint(endpoint string) (string, error) {
 	}
 	u, err := url.Parse(endpoint)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-		return "", newLocationError("the store's endpoint is no URL: want https://host or https://host:port")
+		return "", backupformat.Advise(newLocationError("the store's endpoint is not a URL such as https://host:port"), advice.SetStoreEndpoint)
 	}
 	if u.User != nil || u.RawQuery != "" || u.Fragment != "" {
-		return "", newLocationError("the store's endpoint holds a user, a query or a fragment: credentials belong in the Secret")
+		return "", backupformat.Advise(newLocationError("the store's endpoint must not have a user, a query or a fragment"), advice.SetStoreEndpoint)
 	}
 	return strings.TrimSuffix(endpoint, "/"), nil
 }

@@ -30,8 +30,8 @@ func newProxyFunc(config *httpproxy.Config) (func(*http.Request) (*url.URL, erro
 	} {
 		if setting.value != "" && parseProxyURL(setting.value) == nil {
 			// The error does not quote the URL, which may contain a password.
-			return nil, newLocationError(fmt.Sprintf("the key %s in the store's Secret, or the variable %s, is not the URL of a proxy: "+
-				"use http://HOST:PORT or http://USER:PASSWORD@HOST:PORT, and percent-encode the password", setting.key, setting.variable))
+			return nil, newLocationError(fmt.Sprintf("the key %s in the store's Secret, or the variable %s, is not the URL of a proxy, "+
+				"such as http://HOST:PORT, or http://USER:PASSWORD@HOST:PORT with a percent-encoded password", setting.key, setting.variable))
 		}
 	}
 	selectProxy := config.ProxyFunc()

@@ -14,12 +14,17 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/s3/types"
 	"github.com/aws/smithy-go"
 	"google.golang.org/api/googleapi"
+
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 )
 
 // errorResponse is a store's response to a request that it rejected. Code and message are untrusted.
 type errorResponse struct {
 	status        int
 	code, message string
+	// region is that of the bucket, if S3 has named it.
+	region string
 }
 
 // extractResponse returns the response that caused err, if there was one.
@@ -28,10 +33,10 @@ func extractResponse(err error) (r errorResponse, ok bool) {
 		if len(gcsErr.Errors) > 0 {
 			r.code = gcsErr.Errors[0].Reason
 		}
-		return errorResponse{gcsErr.Code, r.code, gcsErr.Message}, true
+		return errorResponse{status: gcsErr.Code, code: r.code, message: gcsErr.Message}, true
 	}
 	if azureErr, ok := errors.AsType[*azcore.ResponseError](err); ok {
-		return errorResponse{azureErr.StatusCode, azureErr.ErrorCode, readAzureMessage(azureErr.RawResponse)}, true
+		return errorResponse{status: azureErr.StatusCode, code: azureErr.ErrorCode, message: readAzureMessage(azureErr.RawResponse)}, true
 	}
 	if s3Err, ok := errors.AsType[smithy.APIError](err); ok {
 		r.code, r.message = s3Err.ErrorCode(), s3Err.ErrorMessage()
@@ -40,7 +45,7 @@ func extractResponse(err error) (r errorResponse, ok bool) {
 		r.message = strings.TrimSpace("storage class " + string(cold.StorageClass) + " " + string(cold.AccessTier))
 	}
 	if response, ok := errors.AsType[*awshttp.ResponseError](err); ok && response.HTTPStatusCode() >= 300 {
-		r.status = response.HTTPStatusCode()
+		r.status, r.region = response.HTTPStatusCode(), regionPattern.FindString(response.Response.Header.Get("X-Amz-Bucket-Region"))
 	}
 	return r, r.status != 0 || r.code != ""
 }
@@ -55,7 +60,35 @@ func readAzureMessage(response *http.Response) string {
 	return line
 }
 
-var errorCodePattern = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9._-]{0,63}$`)
+var (
+	errorCodePattern = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9._-]{0,63}$`)
+	regionPattern    = regexp.MustCompile(`^[a-z0-9-]{1,64}$`)
+)
+
+// classify tells apart the causes that share a reason, but not a cure.
+func (r errorResponse) classify() fault {
+	f := fault{reason: r.reason(), detail: r.describe()}
+	switch {
+	case r.code == "InvalidAccessKeyId", r.code == "XAdminUserNotFound": // The key of another provider gets this answer from Amazon.
+		return f.because("the store does not know the access key", advice.SetS3Credentials, advice.SetStoreEndpoint)
+	case r.code == "SignatureDoesNotMatch":
+		return f.because("the signature does not match, which usually means that the secret key is wrong")
+	case r.code == "RequestTimeTooSkewed":
+		return f.because("the clocks of the node and the store differ", advice.CheckJobClock)
+	case r.code == "AuthorizationHeaderMalformed" && !strings.Contains(r.message, "region"):
+		return f.because("the store cannot parse the request's credentials", advice.SetS3Credentials)
+	case f.reason == Interrupted:
+		return f.because("the store answers with an error that may be temporary", advice.CheckStoreServer)
+	case f.reason != WrongBucket:
+	case r.region != "" && r.status != http.StatusNotFound:
+		return f.because("the bucket is in the region "+r.region, advice.SetStoreRegion)
+	case r.code == "PermanentRedirect", r.code == "AuthorizationHeaderMalformed", r.code == "IllegalLocationConstraintException":
+		return f.because("the store expects another region", advice.SetStoreRegion)
+	case r.status/100 == 3:
+		return f.because("the server redirects the request", advice.SetStoreEndpoint)
+	}
+	return f
+}
 
 // describe returns the status, the error code and the store's explanation. It quotes only a provider's error document,
 // which has a code. Otherwise the author of a Secret could read other servers by naming them as the endpoint.
@@ -69,7 +102,7 @@ func (r errorResponse) describe() string {
 	case r.message == "" || r.message == s3MissingCode || r.message == http.StatusText(r.status):
 		return fmt.Sprintf("HTTP %d %s", r.status, r.code)
 	}
-	return fmt.Sprintf("HTTP %d %s: %s", r.status, r.code, r.message)
+	return fmt.Sprintf(`HTTP %d %s, "%s"`, r.status, r.code, message.Clause(r.message)) // %q could hide a credential from the redactor.
 }
 
 // reasonByErrorCode maps the providers' error codes that are more specific than their HTTP status.

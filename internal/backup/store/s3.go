@@ -64,7 +64,7 @@ func loadS3Config(ctx context.Context, o Options, creds secretFiles, client *htt
 		}, nil
 	}
 	if os.Getenv("AWS_CA_BUNDLE") != "" { // the SDK fails, because it can add the bundle only to its own HTTP client
-		return aws.Config{}, newLocationError("the variable AWS_CA_BUNDLE is not supported: use SSL_CERT_FILE instead, or ca.crt in the store's Secret")
+		return aws.Config{}, newLocationError("the variable AWS_CA_BUNDLE is not supported, unlike SSL_CERT_FILE and ca.crt in the store's Secret")
 	}
 	options := []func(*config.LoadOptions) error{
 		config.WithHTTPClient(client), config.WithLogger(logging.Nop{}), config.WithRetryer(newS3Retryer), config.WithDefaultRegion(defaultRegion),

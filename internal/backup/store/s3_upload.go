@@ -29,11 +29,11 @@ func newS3UploadClient(api *s3.Client, creds secretFiles) (*s3UploadClient, erro
 	c := &s3UploadClient{Client: api, encryption: types.ServerSideEncryption(creds.get(fileEncryption))}
 	usesKMS := c.encryption == types.ServerSideEncryptionAwsKms || c.encryption == types.ServerSideEncryptionAwsKmsDsse
 	if !usesKMS && c.encryption != "" && c.encryption != types.ServerSideEncryptionAes256 {
-		return nil, newLocationError("the key " + fileEncryption + " in the store's Secret has an unknown value: set it to AES256, aws:kms or aws:kms:dsse")
+		return nil, newLocationError("the key " + fileEncryption + " in the store's Secret is not AES256, aws:kms or aws:kms:dsse")
 	}
 	if id := creds.get(fileKMSKeyID); id != "" {
 		if !usesKMS {
-			return nil, newLocationError("the key " + fileKMSKeyID + " in the store's Secret has no effect: set " + fileEncryption + " to aws:kms, or remove it")
+			return nil, newLocationError("the key " + fileKMSKeyID + " in the store's Secret has no effect unless " + fileEncryption + " is aws:kms")
 		}
 		c.kmsKeyID = &id
 	}
@@ -110,7 +110,7 @@ func (c *s3UploadClient) writeConditionally(ctx context.Context, bucket, key, if
 	if err == nil {
 		return fs.ErrExist
 	}
-	if reason, _ := classify(err); reason != NotFound {
+	if classify(err).reason != NotFound {
 		return err
 	}
 	if err := write(nil); err != nil {

@@ -62,8 +62,7 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 		return nil, err
 	}
 	if loc.scheme != schemeS3 && creds.get(fileEncryption)+creds.get(fileKMSKeyID) != "" {
-		return nil, newLocationError("the keys " + fileEncryption + " and " + fileKMSKeyID + " apply only to s3://: " +
-			"remove them from the store's Secret, and configure encryption in the store")
+		return nil, newLocationError("the keys " + fileEncryption + " and " + fileKMSKeyID + " in the store's Secret apply only to s3://")
 	}
 	if o.StallTimeout <= 0 {
 		o.StallTimeout = defaultStallTimeout
@@ -110,7 +109,7 @@ func (s *Store) URL(key string) string {
 
 // Check lists one object, to verify that the bucket exists, the certificate is trusted and the credentials allow reading.
 func (s *Store) Check(ctx context.Context) error {
-	return s.translateError("reach", "", s.callWithTimeout(ctx, func(ctx context.Context) error {
+	return s.translateError(opList, "", s.callWithTimeout(ctx, func(ctx context.Context) error {
 		return s.backend.list(ctx, s.location.prefix, 1, func(Object) bool { return false })
 	}))
 }
@@ -127,7 +126,7 @@ func (s *Store) Stat(ctx context.Context, key string) (Object, error) {
 		return err
 	})
 	o.Key = key
-	return o, s.diagnoseError(ctx, "look at", key, err)
+	return o, s.diagnoseError(ctx, "read", key, err)
 }
 
 // List calls yield for each object whose key starts with prefix, in no particular order, until yield returns false.
@@ -136,7 +135,7 @@ func (s *Store) List(ctx context.Context, prefix string, yield func(Object) bool
 		o.Key = strings.TrimPrefix(o.Key, s.location.prefix)
 		return yield(o)
 	})
-	return s.translateError("list", prefix, err)
+	return s.translateError(opList, prefix, err)
 }
 
 // ListDirectories returns the directories in a prefix that ends with a slash, each as such a prefix. It makes one request, so
@@ -146,7 +145,7 @@ func (s *Store) ListDirectories(ctx context.Context, prefix string) ([]string, e
 	for i, name := range names {
 		names[i] = prefix + name + "/"
 	}
-	return names, s.translateError("list", prefix, err)
+	return names, s.translateError(opList, prefix, err)
 }
 
 // listPageSize is the number of objects in one list request.
@@ -169,13 +168,13 @@ func (s *Store) Delete(ctx context.Context, key string) error {
 // number. The prefix is empty or ends with a slash. Google and Azure discard unfinished uploads themselves after a week.
 func (s *Store) AbortUploads(ctx context.Context, prefix string, before time.Time) (int, error) {
 	n, err := s.backend.abortUploads(ctx, s.location.prefix+prefix, before)
-	return n, s.translateError(opAbortUploads, "", err)
+	return n, s.translateError("abort unfinished uploads in", "", err)
 }
 
 // resolveKey validates key and prepends the store's prefix.
 func (s *Store) resolveKey(key string) (string, error) {
 	if key == "" || strings.HasPrefix(key, "/") || path.Clean(key) != key || key == "." || key == ".." || strings.HasPrefix(key, "../") {
-		return "", newLocationError(fmt.Sprintf("%q is no name of an object: want one without empty parts, dots as parts, and a slash at either end", key))
+		return "", newLocationError(fmt.Sprintf("the object name %q has an empty part, dots as a part, or a slash at one end", key))
 	}
 	return s.location.prefix + key, nil
 }

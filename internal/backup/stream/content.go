@@ -35,7 +35,7 @@ func DecodeContent(stored []byte, size int64, compression backupformat.Compressi
 	if encrypted {
 		src, err = age.Decrypt(src, ids.keys...)
 		if _, noMatch := errors.AsType[*age.NoIdentityMatchError](err); noMatch || ids.Empty() {
-			return nil, backupformat.WrongKey.Errorf("no identity decrypts it. Put its key under identities in the Secret that encryption.secretName names")
+			return nil, backupformat.WrongKey.Errorf("no identity decrypts it")
 		}
 	}
 	if err == nil && compression == backupformat.CompressionZstd {

@@ -42,8 +42,7 @@ func NewReader(src io.Reader, m backupformat.Manifest, ids Identities) (*Reader,
 	r.source.skipHash = m.Encryption == nil && m.Compression == backupformat.CompressionNone
 	if m.Encryption != nil {
 		if ids.Empty() {
-			return nil, backupformat.WrongKey.Errorf("snapshot is encrypted, and there is no identity to open it: give that of one of its recipients, %s. "+
-				"Put it under identities in a Secret, and name that in encryption.secretName",
+			return nil, backupformat.WrongKey.Errorf("the snapshot is encrypted for %s, and there is no identity to open it",
 				strings.Join(m.Encryption.Recipients, ", "))
 		}
 		decrypted, err := age.Decrypt(r.source, ids.keys...)
@@ -137,7 +136,7 @@ func (r *Reader) verify() error {
 }
 
 func newMismatchError(kind string, got, want backupformat.Content) error {
-	return damagedErrorf("its %s bytes are %d with SHA-256 %s, and its manifest says %d with %s: one of the two is damaged, or they are of two backups",
+	return damagedErrorf("its %s bytes are %d with SHA-256 %s, and its manifest says %d with %s",
 		kind, got.Size, got.SHA256, want.Size, want.SHA256)
 }
 
@@ -162,8 +161,8 @@ func (r *Reader) diagnoseDecryptError(err error) error {
 	if got := r.source.hasher.content(); got != r.manifest.Stored {
 		return newMismatchError("stored", got, r.manifest.Stored)
 	}
-	return backupformat.WrongKey.Errorf("none of the identities opens the snapshot: give that of one of its recipients, %s. "+
-		"Put it under identities in the Secret that encryption.secretName names", strings.Join(r.manifest.Encryption.Recipients, ", "))
+	return backupformat.WrongKey.Errorf("none of the identities opens the snapshot, which is encrypted for %s",
+		strings.Join(r.manifest.Encryption.Recipients, ", "))
 }
 
 // hashingReader hashes the bytes that it reads, fails after more than maxBytes unless that is negative, and records

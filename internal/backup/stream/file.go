@@ -15,6 +15,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 )
 
 const (
@@ -144,12 +145,11 @@ func (r *fileReader) Read(p []byte) (int, error) {
 	r.size += int64(n)
 	switch limit := cmp.Or(r.file.MaxUnpackedBytes, defaultMaxUnpackedBytes); {
 	case r.format != formatDatabase && r.size > limit:
-		return 0, backupformat.TooLarge.Errorf("the file unpacks to more than %d MiB: unpack it yourself, and use the plain snapshot", limit>>20)
+		return 0, backupformat.Advise(backupformat.TooLarge.Errorf("the file unpacks to more than %d MiB", limit>>20), advice.UsePlainSnapshot)
 	case err != nil && !errors.Is(err, io.EOF):
 		return n, r.classifyError(err)
 	case err != nil && !r.file.IsDatabase && isBareDatabase(r.header, r.size):
-		return n, backupformat.UnknownFormat.Errorf("the file is a database without the SHA-256 that etcdctl snapshot save appends: " +
-			"if it was copied from a stopped member, store it under a name that ends with member/snap/db")
+		return n, unknownFormatErrorf("a database without the SHA-256 that etcdctl snapshot save appends")
 	}
 	return n, err
 }
@@ -196,6 +196,6 @@ func (s *fileSource) ReadAt(p []byte, offset int64) (int, error) {
 }
 
 func unknownFormatErrorf(format string, args ...any) error {
-	return backupformat.UnknownFormat.Errorf("the file is %s, which Quorate does not read: "+
-		"store the output of etcdctl snapshot save as it is, compressed with gzip or zstd, or as the only file of a zip archive", fmt.Sprintf(format, args...))
+	err := backupformat.UnknownFormat.Errorf("the file is %s, which Quorate does not read", fmt.Sprintf(format, args...))
+	return backupformat.Advise(err, advice.UsePlainSnapshot)
 }

@@ -34,7 +34,7 @@ func ParseRecipients(text []byte) (Recipients, error) {
 		return nil
 	})
 	if err == nil && len(r.keys) == 0 {
-		err = backupformat.BadKey.Errorf("the recipients are empty: each line must be an age public key")
+		err = backupformat.BadKey.Errorf("the recipients are empty, and have no age public key")
 	}
 	return r, err
 }
@@ -54,7 +54,7 @@ func ParseIdentities(text []byte) (Identities, error) {
 		return nil
 	})
 	if err == nil && len(ids.keys) == 0 {
-		err = backupformat.BadKey.Errorf("the identities are empty: each line must be an age private key")
+		err = backupformat.BadKey.Errorf("the identities are empty, and have no age private key")
 	}
 	return ids, err
 }

@@ -15,6 +15,14 @@ func (v Version) ReaderLines() []string {
 	return slices.DeleteFunc(SupportedLines(), func(line string) bool { return line != v.Line() && line != next.Line() })
 }
 
+// DescribeReaders returns a sentence, without its period, that names the release lines that read data written by v.
+func (v Version) DescribeReaders() string {
+	if lines := v.ReaderLines(); len(lines) > 0 {
+		return "It needs etcd " + strings.Join(lines, " or ")
+	}
+	return "No etcd in this release of Quorate reads it"
+}
+
 // RestoreAdvice returns a sentence that says how to restore data written by v.
 func (v Version) RestoreAdvice() string {
 	switch lines := v.ReaderLines(); {

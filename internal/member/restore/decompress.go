@@ -47,5 +47,5 @@ func (d *decompressor) Read(p []byte) (int, error) {
 	if errors.Is(err, io.EOF) {
 		return n, io.EOF
 	}
-	return 0, memberapi.Refuse(memberapi.ReasonCorruptSnapshot, "The compressed snapshot cannot be used: %v. Restore another backup.", err)
+	return 0, memberapi.Refuse(memberapi.ReasonCorruptSnapshot, "The compressed snapshot cannot be used: %v.", err)
 }

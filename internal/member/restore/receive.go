@@ -69,7 +69,7 @@ func copySnapshot(to io.Writer, from io.Reader, req memberapi.SnapshotRequest) (
 	case req.SHA256 != "" && fileSum != req.SHA256:
 		return "", memberapi.Refuse(memberapi.ReasonCorruptSnapshot, "What arrived has the SHA-256 %s and not %s.", fileSum, req.SHA256)
 	case string(contentSum) != string(trailer[:]):
-		return "", memberapi.Refuse(memberapi.ReasonCorruptSnapshot, "The snapshot does not have the SHA-256 that etcd has put at its end. Take another backup.")
+		return "", memberapi.Refuse(memberapi.ReasonCorruptSnapshot, "The snapshot does not have the SHA-256 that etcd has put at its end.")
 	default:
 		return fileSum, nil
 	}

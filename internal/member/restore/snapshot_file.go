@@ -106,12 +106,12 @@ func readUsable(path string) (snapshotFacts, error) {
 // checkVersion returns a refusal if the embedded etcd cannot read the snapshot's version.
 func (f snapshotFacts) checkVersion() *memberapi.Refusal {
 	db, binary := f.database, etcdline.BinaryVersion()
-	const format = "The snapshot was written by etcd %s, which etcd %s does not read. %s"
+	const format = "The snapshot was written by etcd %s, which etcd %s does not read. %s."
 	switch {
 	case db.IsTooNew(binary):
-		return memberapi.Refuse(memberapi.ReasonNewerData, format, db.WrittenBy().Line(), binary, db.WrittenBy().RestoreAdvice())
+		return memberapi.Refuse(memberapi.ReasonNewerData, format, db.WrittenBy().Line(), binary, db.WrittenBy().DescribeReaders())
 	case db.IsTooOld(binary):
-		return memberapi.Refuse(memberapi.ReasonOlderData, format, db.Cluster.Line(), binary, db.Cluster.RestoreAdvice())
+		return memberapi.Refuse(memberapi.ReasonOlderData, format, db.Cluster.Line(), binary, db.Cluster.DescribeReaders())
 	default:
 		return nil
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/storeref"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -34,9 +35,7 @@ func (o *Observer) observeBootstrapSource(ctx context.Context, c *v1alpha1.EtcdC
 		}
 		return nil
 	}
-	src, from, err := o.observeBackupSource(ctx, c, backupRequest{
-		c, c, *c.Spec.Bootstrap.Restore, "spec.bootstrap.restore", "The cluster begins", "Apply the EtcdCluster",
-	})
+	src, from, err := o.observeBackupSource(ctx, c, backupRequest{c, c, *c.Spec.Bootstrap.Restore, "spec.bootstrap.restore", "The cluster begins"})
 	res.Observation.BackupSource, res.RestoreFrom = src, from
 	return err
 }
@@ -59,11 +58,10 @@ func SelectsOwnNewestBackup(c *v1alpha1.EtcdCluster, s v1alpha1.BackupSelector) 
 type backupRequest struct {
 	cluster *v1alpha1.EtcdCluster
 	// requester is the EtcdCluster or EtcdRestore whose spec contains source at fieldPath.
-	requester      client.Object
-	source         v1alpha1.BackupSelector
-	fieldPath      string
-	startPhrase    string
-	recreateAdvice string
+	requester   client.Object
+	source      v1alpha1.BackupSelector
+	fieldPath   string
+	startPhrase string
 }
 
 // isInProgress reports whether the request is the in-place restore for which the cluster is stopped.
@@ -111,7 +109,7 @@ func (o *Observer) observeSendJob(ctx context.Context, req backupRequest, from *
 	if err != nil {
 		return err
 	}
-	src.State, src.PodProblem, src.Failure = job.State, job.PodProblem, job.Failure.Text
+	src.State, src.PodProblem, src.Failure, src.Advice = job.State, job.PodProblem, job.Failure.Text, job.Advice
 	src.JobOutdated = job.LacksFormerImage || liveJob != nil && resource.IsSendJobOutdated(c, from, liveJob, job.State == state.JobFailed)
 	src.Retryable = backupformat.Reason(job.Failure.Reason).IsOutage() && resource.DrillScheduleName(c) == "" // A drill reports the failure instead.
 	r := cmp.Or(job.Result, &backupformat.Result{})
@@ -163,28 +161,25 @@ func (o *Observer) resolveBackup(ctx context.Context, req backupRequest, src *st
 	b := &v1alpha1.EtcdBackup{}
 	found, err := GetIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackup, req.cluster.Namespace, req.source.BackupName, b)
 	complete := meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
+	listBackups := []advice.Advice{advice.ListEtcdBackups}
 	switch {
 	case err != nil:
 		return nil, err
 	case req.isInProgress() && (!complete || req.hasVerifiedOtherBackup(b)): // The backup was complete when the restore started.
-		src.MissingInput = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
+		src.MissingInput = &state.Problem{Reason: reason.BackupMissing, Advice: []advice.Advice{advice.RestoreByStoredName}, Message: fmt.Sprintf(
 			"EtcdBackup %q was deleted after the restore had begun, so the restore cannot continue. "+
-				"A new EtcdBackup of that name does not help: only the backup that was verified is restored. Roll back first. "+
-				"If the backup is still in its store, then apply a new EtcdRestore with spec.backup.storedName "+
-				"(https://github.com/quorate/quorate/blob/main/docs/restore.md).", req.source.BackupName)}
+				"A new EtcdBackup of that name does not help, because only the backup that was verified is restored", req.source.BackupName)}
 		return nil, nil
 	case !found:
-		src.MissingInput = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
-			"There is no EtcdBackup %q in this namespace (%s.backupName). %s when that EtcdBackup exists. %s again if you need to correct the name.",
-			req.source.BackupName, req.fieldPath, req.startPhrase, req.recreateAdvice)}
+		src.MissingInput = &state.Problem{Reason: reason.BackupMissing, Advice: listBackups, Message: fmt.Sprintf(
+			"There is no EtcdBackup %q in this namespace (%s.backupName). %s when that EtcdBackup exists", req.source.BackupName, req.fieldPath, req.startPhrase)}
 		return nil, nil
 	case b.DeletionTimestamp != nil, b.Annotations[v1alpha1.AnnotationDeleteData] == backupplan.DeleteDataRequested && !IsDeletionDeferred(b):
-		src.MissingInput = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
-			"EtcdBackup %q is being deleted. %s again with another one.", b.Name, req.recreateAdvice)}
+		src.MissingInput = &state.Problem{Reason: reason.BackupMissing, Advice: listBackups, Message: fmt.Sprintf("EtcdBackup %q is being deleted", b.Name)}
 	case !complete:
 		src.MissingInput = &state.Problem{
 			Reason: reason.BackupMissing, Transient: !meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionFailed),
-			Message: fmt.Sprintf("EtcdBackup %q is not complete. %s once it is. A failed backup cannot be restored.", b.Name, req.startPhrase),
+			Message: fmt.Sprintf("EtcdBackup %q is not complete. %s once it is. A failed backup cannot be restored", b.Name, req.startPhrase), Advice: listBackups,
 		}
 		return nil, nil
 	}
@@ -215,7 +210,7 @@ func (req backupRequest) waitForStore(problem *state.Problem) *state.Problem {
 	if problem == nil {
 		return nil
 	}
-	return &state.Problem{Reason: problem.Reason, Message: fmt.Sprintf("%s. %s once that is fixed.", problem.Message, req.startPhrase)}
+	return &state.Problem{Reason: problem.Reason, Advice: problem.Advice, Message: fmt.Sprintf("%s. %s once that is fixed", problem.Message, req.startPhrase)}
 }
 
 // describeBackupLocation formats the location of a backup for messages.

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/podstatus"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -69,26 +70,28 @@ func (p JobPod) decodeFailure() *backupformat.Result {
 		r, err := backupformat.DecodeResult([]byte(terminated.Message))
 		switch {
 		case err != nil:
-			return &backupformat.Result{Message: fmt.Sprintf("container %s ended with code %d (%s) and left no message; "+
-				"its node may have failed, or it ran out of memory: then raise job.resources", name, terminated.ExitCode, terminated.Reason)}
+			return &backupformat.Result{
+				Message: fmt.Sprintf("container %s ended with code %d (%s) and left no message", name, terminated.ExitCode, terminated.Reason),
+				Advice:  []string{cmp.Or(advice.RaiseJobMemory.If(terminated.Reason == "OOMKilled"), advice.InspectJob).Name},
+			}
 		case r.Reason != backupformat.Interrupted:
 			return &r
 		}
 		interrupted = cmp.Or(interrupted, &r)
 	}
 	if blocker, failed := podstatus.Blocker(p.Pod, p.own[0]); failed {
-		return &backupformat.Result{Message: blocker + sidecarAdvice}
+		return &backupformat.Result{Message: blocker, Advice: []string{advice.RepairJobSidecar.Name}}
 	}
 	return interrupted
 }
 
 // diagnoseUnstopped returns a problem if the pod is still active long after one of Quorate's containers has failed.
-func (p JobPod) diagnoseUnstopped(now time.Time) string {
+func (p JobPod) diagnoseUnstopped(now time.Time) (string, []advice.Advice) {
 	for _, name := range p.own {
 		if t := podstatus.Container(p.Pod, name).State.Terminated; t != nil && t.ExitCode != 0 && now.Sub(t.FinishedAt.Time) >= sidecarGracePeriod {
-			return fmt.Sprintf("container %s has failed, but the other containers of pod %q were not stopped. "+
-				"See the Events of the Job and the pod. Delete the pod to start the next attempt", name, p.Name)
+			return fmt.Sprintf("container %s has failed, but the other containers of pod %q were not stopped", name, p.Name),
+				[]advice.Advice{advice.DeleteJobPod.With("pod", p.Name)}
 		}
 	}
-	return ""
+	return "", nil
 }

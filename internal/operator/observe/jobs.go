@@ -14,8 +14,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/podstatus"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/observe/classify"
@@ -31,8 +34,10 @@ func (o *Observer) ObserveJob(ctx context.Context, owner client.Object, name str
 		return nil, backupplan.Job{}, err
 	}
 	if !metav1.IsControlledBy(job, owner) {
-		return nil, backupplan.Job{State: state.JobRunning, PodProblem: fmt.Sprintf(
-			"a Job %q exists that Quorate has not created; delete it if nobody needs it", name)}, nil
+		return nil, backupplan.Job{
+			State: state.JobRunning, PodProblem: fmt.Sprintf("a Job %q exists that Quorate has not created for this object", name),
+			Advice: []advice.Advice{advice.DeleteForeignJob.With("job", name)},
+		}, nil
 	}
 	out := backupplan.Job{Name: name, State: state.JobRunning, Terminating: job.DeletionTimestamp != nil, Attempts: int(job.Status.Failed)}
 	for _, c := range job.Status.Conditions {
@@ -82,13 +87,13 @@ func (o *Observer) observeJobPods(ctx context.Context, job *batchv1.Job, out *ba
 		case pod.OwnPhase == corev1.PodSucceeded:
 			success, hasSucceeded = cmp.Or(pod.Result, success), true
 		case pod.HidesFailure():
-			out.PodProblem = pod.diagnoseUnstopped(o.Now())
+			out.PodProblem, out.Advice = pod.diagnoseUnstopped(o.Now())
 		case pod.OwnPhase == corev1.PodRunning || pod.OwnPhase == corev1.PodPending:
 			if pod.DeletionTimestamp != nil && deadlineExceeded {
 				continue // The node is unresponsive, and the process has exited at its own deadline.
 			}
 			hasActive, out.LacksFormerImage = true, o.lacksFormerImage(job, pod)
-			if out.PodProblem, err = o.diagnoseJobPod(ctx, pod.Pod, pod.own); err != nil {
+			if out.PodProblem, out.Advice, err = o.diagnoseJobPod(ctx, job, pod); err != nil {
 				return err
 			}
 		}
@@ -97,8 +102,35 @@ func (o *Observer) observeJobPods(ctx context.Context, job *batchv1.Job, out *ba
 		success.Warning = backuppod.WithStoreURL(job, success.Warning)
 	}
 	err = o.inferJobState(ctx, job, out, jobPodSummary{len(pods), hasSucceeded, hasActive, deadlineExceeded})
-	out.Conclude(success, findLastFailure(job, pods, deadlineExceeded))
+	failure := findLastFailure(job, pods, deadlineExceeded)
+	out.Conclude(success, failure, o.adviseFailure(ctx, job, failure)...)
 	return err
+}
+
+// adviseFailure returns the advice for the report of a pod, which may be nil. If the store or its Secret cannot be read, the advice has
+// a placeholder or the usual keys.
+func (o *Observer) adviseFailure(ctx context.Context, job *batchv1.Job, failure *backupformat.Result) []advice.Advice {
+	if failure == nil {
+		return nil
+	}
+	advisor, access, stores := backuppod.Advisor{Job: job}, backuppod.RequestOf(job).Store, &v1alpha1.EtcdBackupStoreList{}
+	_ = o.Cached.List(ctx, stores, client.InNamespace(job.Namespace), client.UnsafeDisableDeepCopy)
+	for _, s := range stores.Items { // A Job has the settings of its store, but not the name.
+		isSame := strings.TrimSuffix(s.Spec.URL, "/") == strings.TrimSuffix(backuppod.WithStoreURL(job, access.URL), "/") &&
+			s.Spec.SecretName == backuppod.SecretName(job) && s.Spec.Region == access.Region
+		if metav1.IsControlledBy(job, &s) {
+			advisor.StoreName = s.Name
+			break
+		} else if isSame {
+			advisor.StoreName = max(advisor.StoreName, s.Name) // The order of a list varies.
+		}
+	}
+	if name := backuppod.SecretName(job); name != "" {
+		if secret, _ := o.Secrets.Get(ctx, client.ObjectKey{Namespace: job.Namespace, Name: name}); secret != nil {
+			advisor.Secret = secret.Data
+		}
+	}
+	return advisor.Advise(failure.Reason, failure.Advice)
 }
 
 // lacksFormerImage compares times and not image names, because an admission policy may rewrite those.
@@ -115,7 +147,7 @@ func findLastFailure(job *batchv1.Job, pods []JobPod, deadlineExceeded bool) (la
 			continue
 		}
 		if wasStopped := deadlineExceeded || pod.DeletionTimestamp != nil; last == nil || pod.Result.Reason != backupformat.Interrupted || !wasStopped {
-			last = &backupformat.Result{Reason: pod.Result.Reason, Message: backuppod.WithStoreURL(job, pod.Result.Message)}
+			last = &backupformat.Result{Reason: pod.Result.Reason, Message: backuppod.WithStoreURL(job, pod.Result.Message), Advice: pod.Result.Advice}
 		}
 	}
 	return last
@@ -136,10 +168,10 @@ func (o *Observer) inferJobState(ctx context.Context, job *batchv1.Job, out *bac
 	case pods.count > 0 && !pods.hasActive && running && pods.deadlineExceeded: // Kubernetes reports this only after all pods are gone.
 		out.State, out.TimedOut = state.JobFailed, true
 	case pods.count == 0 && out.State != state.JobSucceeded && o.Now().Sub(job.CreationTimestamp.Time) >= diagnosisDelay:
-		var err error
-		out.PodProblem, err = o.findLastEventMessage(ctx, job, "Job", func(e corev1.Event) bool { return e.Reason == "FailedCreate" })
-		if classify.APIError(out.PodProblem).Cause == state.CauseQuotaExceeded {
-			out.PodProblem = strings.TrimSuffix(out.PodProblem, ".") + ". Raise the namespace's ResourceQuota"
+		refusal, err := o.findLastEventMessage(ctx, job, "Job", func(e corev1.Event) bool { return e.Reason == "FailedCreate" })
+		if out.PodProblem = message.Clause(refusal); refusal != "" {
+			first := cmp.Or(advice.RaiseResourceQuota.If(classify.APIError(refusal).Cause == state.CauseQuotaExceeded), advice.AllowRequest)
+			out.Advice = []advice.Advice{first, backuppod.Advisor{Job: job}.Fill(advice.CorrectJobSettings)}
 		}
 		return err
 	}
@@ -156,36 +188,48 @@ func IsPastDeadline(job *batchv1.Job, now time.Time) bool {
 // missingPVCPattern matches the scheduler's message for a PVC that does not exist.
 var missingPVCPattern = regexp.MustCompile(`persistentvolumeclaim ("[^"]+") not found`)
 
-// diagnoseJobPod returns why a Job's pod does not start or does not terminate, or "" if no cause is known.
-func (o *Observer) diagnoseJobPod(ctx context.Context, pod *corev1.Pod, ownContainers []string) (string, error) {
-	for _, name := range ownContainers {
-		if cause := podstatus.WaitingCause(podstatus.Container(pod, name)); cause != "" {
-			return fmt.Sprintf("container %s: %s", name, cause), nil
+// diagnoseJobPod returns why a Job's pod does not start or does not terminate, or "" if no cause is known, and the advice.
+func (o *Observer) diagnoseJobPod(ctx context.Context, job *batchv1.Job, pod JobPod) (string, []advice.Advice, error) {
+	inspect := []advice.Advice{advice.InspectPod.With("pod", pod.Name)}
+	for _, name := range pod.own {
+		status := podstatus.Container(pod.Pod, name)
+		if cause := podstatus.WaitingCause(status); cause != "" {
+			cause = fmt.Sprintf("container %s does not start (%s)", name, message.Clause(cause))
+			return cause, []advice.Advice{cmp.Or(advice.CheckBackupImage.If(cannotPullImage(status)), inspect[0])}, nil
 		}
 	}
-	if message := unschedulableMessage(pod); message != "" {
-		if match := missingPVCPattern.FindStringSubmatch(message); match != nil {
-			return fmt.Sprintf("it needs the PVC %s, which does not exist", match[1]), nil
+	if cause := unschedulableMessage(pod.Pod); cause != "" {
+		if match := missingPVCPattern.FindStringSubmatch(cause); match != nil {
+			return fmt.Sprintf("it needs the PVC %s, which does not exist", match[1]), []advice.Advice{advice.CreateJobVolume}, nil
 		}
-		return "it cannot be scheduled: " + message, nil
+		return "it cannot be scheduled: " + message.Clause(cause), []advice.Advice{backuppod.Advisor{Job: job}.Fill(advice.CorrectJobSettings)}, nil
 	}
-	if pod.Spec.NodeName == "" || resource.IsPodAvailable(pod) || o.Now().Sub(pod.CreationTimestamp.Time) < diagnosisDelay {
-		return "", nil
+	if pod.Spec.NodeName == "" || resource.IsPodAvailable(pod.Pod) || o.Now().Sub(pod.CreationTimestamp.Time) < diagnosisDelay {
+		return "", nil, nil
 	}
-	switch nodeProblem, err := o.diagnoseNode(ctx, pod); {
+	switch nodeProblem, err := o.diagnoseNode(ctx, pod.Pod); {
 	case err != nil:
-		return "", err
+		return "", nil, err
 	case nodeProblem != nil:
-		return nodeProblem.Message, nil
+		return nodeProblem.Message, nodeProblem.Advice, nil
 	case pod.DeletionTimestamp != nil && o.Now().Sub(pod.DeletionTimestamp.Time) >= podTerminationTimeout:
-		return fmt.Sprintf("pod %q is being deleted, and its node %q does not confirm that it has stopped", pod.Name, pod.Spec.NodeName), nil
-	case podstatus.Phase(pod, ownContainers...) == corev1.PodRunning || pod.DeletionTimestamp != nil:
-		return "", nil
+		return fmt.Sprintf("pod %q is being deleted, and its node %q does not confirm that it has stopped", pod.Name, pod.Spec.NodeName), inspect, nil
+	case pod.OwnPhase == corev1.PodRunning || pod.DeletionTimestamp != nil:
+		return "", nil, nil
 	}
-	blocker := describeBlocker(pod, ownContainers[0], o.Now())
-	if blocker != "" && hasSandbox(pod) {
-		return blocker, nil
+	return o.diagnoseJobSetup(ctx, pod)
+}
+
+// diagnoseJobSetup is diagnoseJobPod for a pod on a healthy node whose containers have not started.
+func (o *Observer) diagnoseJobSetup(ctx context.Context, pod JobPod) (string, []advice.Advice, error) {
+	blocker, failed := podstatus.Blocker(pod.Pod, pod.own[0])
+	isBlocked := blocker != "" && (failed || o.Now().Sub(pod.CreationTimestamp.Time) >= sidecarGracePeriod)
+	if !isBlocked || !hasSandbox(pod.Pod) {
+		if setupFailure, err := o.findLastEventMessage(ctx, pod.Pod, "Pod", isSetupFailure); setupFailure != "" {
+			return message.Clause(setupFailure), []advice.Advice{advice.InspectPod.With("pod", pod.Name)}, nil
+		} else if err != nil || !isBlocked {
+			return "", nil, err
+		}
 	}
-	setupFailure, err := o.findLastEventMessage(ctx, pod, "Pod", isSetupFailure)
-	return cmp.Or(setupFailure, blocker), err
+	return blocker, []advice.Advice{advice.RepairJobSidecar}, nil
 }

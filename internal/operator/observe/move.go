@@ -33,7 +33,7 @@ func desiredMove(c *v1alpha1.EtcdCluster) state.Move {
 func (o *Observer) observeMoveJob(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
 	name := resource.SendJobName(c)
 	liveJob, job, err := o.ObserveJob(ctx, c, name)
-	src := &state.BackupSource{Job: name, State: job.State, PodProblem: job.PodProblem, Failure: job.Failure.Text}
+	src := &state.BackupSource{Job: name, State: job.State, PodProblem: job.PodProblem, Failure: job.Failure.Text, Advice: job.Advice}
 	res.Observation.BackupSource = src
 	if liveJob == nil {
 		return err

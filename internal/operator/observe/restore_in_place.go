@@ -112,9 +112,7 @@ func (o *Observer) ObserveRestore(ctx context.Context, c *v1alpha1.EtcdCluster, 
 	if r.Spec.Backup == nil {
 		return out, nil, nil
 	}
-	src, from, err := o.observeBackupSource(ctx, c, backupRequest{
-		c, r, *r.Spec.Backup, "spec.backup", "The restore begins", "Delete the EtcdRestore and apply it",
-	})
+	src, from, err := o.observeBackupSource(ctx, c, backupRequest{c, r, *r.Spec.Backup, "spec.backup", "The restore begins"})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -34,6 +34,7 @@ func (o *Observer) observeVerification(
 	}
 	plain, manifest := ptr.Deref(result.Plain, backupformat.Content{}), result.Manifest
 	verification.State, verification.PodProblem, verification.Failure, verification.SizeBytes = job.State, job.PodProblem, job.Failure.Text, plain.Size
+	verification.Advice = job.Advice
 	var verified *backupformat.Result
 	if manifest != nil {
 		verified = result
@@ -43,8 +44,8 @@ func (o *Observer) observeVerification(
 	switch {
 	// The new backup is not verified automatically, because it may contain the changes that the restore should undo.
 	case isDifferentBackup(from, manifest):
-		verification.State, verification.Failure = state.JobFailed, "its EtcdBackup was deleted and applied again after the old one was verified. "+
-			"Make sure that the new one has the data that you want"
+		verification.State, verification.Failure = state.JobFailed, "its EtcdBackup was deleted and applied again after the old one was verified, "+
+			"so it may have other data than you want"
 	case verification.State != state.JobSucceeded || result.Plain != nil:
 	case job.isLast:
 		verification.State, verification.Failure = state.JobFailed, "the pod that verified it was deleted, and its result with it"
@@ -85,7 +86,7 @@ func (o *Observer) observeVerificationJob(ctx context.Context, r *v1alpha1.EtcdR
 	pods, err := o.ListJobPods(ctx, job.live)
 	for _, pod := range pods {
 		if result := pod.decodeSuccess(); result != nil && result.Kept && pod.OwnPhase == corev1.PodRunning && pod.DeletionTimestamp == nil {
-			job.State, job.Result, job.Failure, job.keeper = state.JobSucceeded, result, backupplan.Failure{}, pod.Pod
+			job.State, job.Result, job.Failure, job.Advice, job.keeper = state.JobSucceeded, result, backupplan.Failure{}, nil, pod.Pod
 		}
 	}
 	return job, err

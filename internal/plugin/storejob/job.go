@@ -22,7 +22,9 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/backup/transfer"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/podstatus"
 	"github.com/quorate/quorate/internal/plugin/etcdconn"
 	"github.com/quorate/quorate/internal/plugin/exit"
@@ -39,8 +41,9 @@ const (
 type Job struct {
 	*batchv1.Job
 	// Pod is set by Start.
-	Pod  *corev1.Pod
-	sess *session.Session
+	Pod       *corev1.Pod
+	sess      *session.Session
+	storeName string
 }
 
 // NewJob returns a Job that is not created yet. Kubernetes deletes it if the plugin is killed.
@@ -57,7 +60,7 @@ func (s *Settings) NewJob(sess *session.Session, operator v1alpha1.OperatorJobSe
 	job.Spec.BackoffLimit, job.Spec.TTLSecondsAfterFinished = new(int32(0)), new(int32(60))
 	own["app.kubernetes.io/managed-by"] = "quorate" // The NetworkPolicy that lets Jobs reach the store selects this label.
 	job.Spec.Template.Labels = labels.Merge(job.Spec.Template.Labels, own)
-	return &Job{Job: job, sess: sess}
+	return &Job{Job: job, sess: sess, storeName: s.Store.Name}
 }
 
 // Start creates the Job, and waits until greet succeeds. An error of greet without an exit code means that the pod does not
@@ -113,7 +116,7 @@ func (j *Job) observe(ctx context.Context) (running *corev1.Pod, delay string, e
 	pod := &pods.Items[0]
 	switch state := podstatus.Container(pod, j.Spec.Template.Annotations[podstatus.DefaultContainerAnnotation]).State; {
 	case state.Terminated != nil:
-		return nil, "", exit.Errorf(exit.Failed, "%w", j.explainEnd(state.Terminated))
+		return nil, "", exit.Errorf(exit.Failed, "%w", j.explainEnd(ctx, state.Terminated))
 	case state.Running != nil:
 		return pod, "", nil
 	}
@@ -123,18 +126,29 @@ func (j *Job) observe(ctx context.Context) (running *corev1.Pod, delay string, e
 	return nil, delay, err
 }
 
-func (j *Job) explainEnd(end *corev1.ContainerStateTerminated) error {
+func (j *Job) explainEnd(ctx context.Context, end *corev1.ContainerStateTerminated) error {
 	switch result, err := backupformat.DecodeResult([]byte(end.Message)); {
 	case err != nil:
 		return fmt.Errorf("the Job ended with code %d (%s) and no result. Check its memory limit, and that --image is of this release", end.ExitCode, end.Reason)
 	case result.Reason != "":
-		return j.newFailure(result.Reason, result.Message)
+		return newFailure(result.Reason, j.describeFailure(ctx, result))
 	}
 	return errors.New("the Job has ended. Check that kubectl port-forward works, and run the command again")
 }
 
-func (j *Job) newFailure(reason backupformat.Reason, message string) error {
-	return fmt.Errorf("the Job has failed (%s): %s", bounds.SanitizeText(string(reason)), bounds.SanitizeText(backuppod.WithStoreURL(j.Job, message)))
+func newFailure(reason backupformat.Reason, text string) error {
+	return fmt.Errorf("the Job has failed (%s): %s", bounds.SanitizeText(string(reason)), text)
+}
+
+// describeFailure returns the cause that the Job has reported and its advice, without a last period.
+func (j *Job) describeFailure(ctx context.Context, r backupformat.Result) string {
+	var secret corev1.Secret
+	if name := backuppod.SecretName(j.Job); name != "" {
+		_ = j.sess.Get(ctx, client.ObjectKey{Namespace: j.Namespace, Name: name}, &secret) // Without the permission, the advice has the usual keys.
+	}
+	cause := message.Clause(bounds.SanitizeText(backuppod.WithStoreURL(j.Job, r.Message)))
+	m := message.New(cause, backuppod.Advisor{Job: j.Job, StoreName: j.storeName, Secret: secret.Data}.Advise(r.Reason, r.Advice)...)
+	return strings.TrimSuffix(m.In(advice.Scope{Namespace: j.Namespace}).String(), ".")
 }
 
 // findEvent returns the message of an Event of the object with this reason, or "".

@@ -11,7 +11,6 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/backup/query"
 	"github.com/quorate/quorate/internal/backup/transfer"
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -88,6 +87,7 @@ func (js *Jobs) connect(ctx context.Context, s Settings, timeout time.Duration) 
 	if err != nil {
 		return nil, err
 	}
+	j.client.DescribeFailure = func(r backupformat.Result) string { return j.describeFailure(context.WithoutCancel(ctx), r) }
 	js.running = append(js.running, j)
 	return j, nil
 }
@@ -95,7 +95,7 @@ func (js *Jobs) connect(ctx context.Context, s Settings, timeout time.Duration) 
 // explain adds the cause to the error of a query. If the connection was lost, only the Job's pod can tell it.
 func (j *queryJob) explain(ctx context.Context, err error) error {
 	if failure, ok := errors.AsType[*backupformat.Error](err); ok {
-		return j.newFailure(failure.Reason, failure.Error())
+		return newFailure(failure.Reason, failure.Error())
 	}
 	if !errors.Is(err, query.ErrDisconnected) {
 		return err
@@ -132,7 +132,9 @@ func (js *Jobs) List(ctx context.Context, s Settings, dirs []string, selection b
 	}
 	if err == nil && !selection.IsEmpty() {
 		c.Recovery, err = j.client.Select(queryCtx, selection)
-		c.Recovery.Problem = backuppod.WithStoreURL(j.Job.Job, c.Recovery.Problem)
+		if r := &c.Recovery; r.Problem != "" {
+			r.Problem = j.describeFailure(ctx, backupformat.Result{Reason: r.Reason, Message: r.Problem, Advice: r.Advice})
+		}
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
 		return c, fmt.Errorf("timed out after %s. The store was not listed", timeout)

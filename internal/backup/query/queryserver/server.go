@@ -106,7 +106,7 @@ func newHandler[Q, A any](answer func(context.Context, Q) (A, error)) http.Handl
 		done := make(chan query.Response[A])
 		go func() {
 			if a, err := answer(r.Context(), q); err != nil {
-				done <- query.Response[A]{Reason: job.ReasonOf(err), Message: err.Error()}
+				done <- query.Response[A]{Reason: job.ReasonOf(err), Message: err.Error(), Advice: backupformat.AdviceOf(err)}
 			} else {
 				done <- query.Response[A]{Answer: a}
 			}

@@ -2,10 +2,11 @@ package backupplan
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -20,6 +21,8 @@ type Job struct {
 	TimedOut bool
 	// PodProblem describes why the Job's pod does not run. It is empty if there is no problem.
 	PodProblem string
+	// Advice is how to end the cause of PodProblem or Failure.
+	Advice []advice.Advice
 	// LacksFormerImage is true if the pod cannot pull an image, and the operator, which names it, has restarted since.
 	LacksFormerImage bool
 	// Attempts is the number of failed pods.
@@ -40,21 +43,26 @@ type Failure struct {
 }
 
 // Conclude sets Result or Failure. success is the report of the pod that succeeded, and failure that of the last pod that failed. Both may be nil.
-func (j *Job) Conclude(success, failure *backupformat.Result) {
+// failureAdvice replaces the advice for PodProblem, unless that still keeps the Job from its next attempt.
+func (j *Job) Conclude(success, failure *backupformat.Result, failureAdvice ...advice.Advice) {
+	inspect := []advice.Advice{advice.InspectJob.With("job", j.Name)}
 	switch {
 	case j.State == state.JobSucceeded && success != nil:
-		j.Result = success
+		j.Result, j.Advice = success, nil
 	case j.State == state.JobSucceeded:
-		j.Failure = Failure{Text: "the Job has succeeded, but left no result"}
+		j.Failure, j.Advice = Failure{Text: "the Job has succeeded, but left no result"}, nil
 	case failure != nil && failure.Message != "":
-		j.Failure = Failure{Reason: JobReason(failure.Reason), Text: strings.TrimSuffix(failure.Message, "."), Reported: true}
+		j.Failure = Failure{Reason: JobReason(failure.Reason), Text: message.Clause(failure.Message), Reported: true}
+		if j.State == state.JobFailed || j.PodProblem == "" {
+			j.Advice = failureAdvice
+		}
 	case j.State != state.JobFailed:
 	case j.PodProblem != "":
-		j.Failure = Failure{Reason: reason.PodNotStarting, Text: "the Job's pod could not run: " + strings.TrimSuffix(j.PodProblem, ".")}
+		j.Failure = Failure{Reason: reason.PodNotStarting, Text: "the Job's pod could not run: " + j.PodProblem}
 	case j.TimedOut:
-		j.Failure = Failure{Text: "the Job was stopped at its deadline; see the logs of its pods"}
+		j.Failure, j.Advice = Failure{Text: "the Job was stopped at its deadline"}, inspect
 	default:
-		j.Failure = Failure{Text: "the Job failed without a message; see its Events and the logs of its pods"}
+		j.Failure, j.Advice = Failure{Text: "the Job failed without a message"}, inspect
 	}
 }
 

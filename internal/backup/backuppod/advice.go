@@ -1,0 +1,159 @@
+package backuppod
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	batchv1 "k8s.io/api/batch/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
+)
+
+type adviceByReason = map[backupformat.Reason][]advice.Advice
+
+// These tables have the advice for a failure that names none. SetS3Credentials stands for the credentials of any store.
+var (
+	defaultAdvice = adviceByReason{
+		backupformat.BadCredentials: {advice.SetS3Credentials}, backupformat.NoIdentity: {advice.GrantCloudIdentity, advice.SetS3Credentials},
+		backupformat.AccessDenied: {advice.GrantStoreAccess, advice.SetS3Credentials}, // Some stores have no other answer to a wrong key.
+		backupformat.StoreRefused: {advice.CheckStoreServer}, backupformat.DeletionRefused: {advice.AllowStoreDeletion},
+		backupformat.WrongBucket: {advice.CreateBucket, advice.SetStoreEndpoint}, backupformat.BadLocation: {advice.CorrectStoreSetting},
+		backupformat.Unreachable: {advice.SetStoreEndpoint, advice.CheckStoreNetwork}, backupformat.ProxyDenied: {advice.AllowStoreInProxy},
+		backupformat.UntrustedCertificate: {advice.TrustStoreCA}, backupformat.ColdStorage: {advice.RehydrateObject},
+		backupformat.StoreFull: {advice.FreeStoreSpace}, backupformat.ReadOnly: {advice.CheckStoreServer},
+		backupformat.BadKey: {advice.CorrectStoreKeys}, backupformat.WrongKey: {advice.AddAgeIdentity},
+		backupformat.Damaged: {advice.AuditStore}, backupformat.BrokenManifest: {advice.AuditStore}, backupformat.NotTrusted: {advice.AuditStore},
+		backupformat.UnknownFormat: {advice.UpgradeForFormat}, backupformat.DiskFailed: {advice.FreeJobDisk},
+		backupformat.NoMember: {advice.ShowStatus, advice.AllowEgress}, backupformat.ArchiveRefused: {advice.ShowStatus},
+		backupformat.NoQuorum: {advice.ShowStatus, advice.SaveOneMember}, backupformat.KeysDiffer: {advice.ShowStatus, advice.SaveOneMember},
+		backupformat.SourceRefused: {advice.CorrectSourceSecret}, backupformat.DifferentClusters: {advice.ListVotersOfSource},
+		backupformat.UnsupportedEtcd: {advice.UpgradeSourceEtcd},
+	}
+	volumeAdvice = adviceByReason{
+		backupformat.AccessDenied: {advice.GrantVolumeAccess}, backupformat.WrongBucket: {advice.CheckStoreServer},
+		backupformat.StoreFull: {advice.ExpandStoreVolume, advice.FreeStoreSpace},
+	}
+	externalAdvice = adviceByReason{
+		backupformat.NoMember: {advice.CheckSourceEtcd},
+		backupformat.NoQuorum: {advice.CheckSourceEtcd, advice.SaveOneMember}, backupformat.KeysDiffer: {advice.SaveOneMember},
+	}
+)
+
+// nameableAdvice is all that a result may name. None of it deletes anything.
+var nameableAdvice = []advice.Advice{
+	advice.SetS3Credentials, advice.SetStoreEndpoint, advice.SetStoreRegion, advice.SetStoreEncryption, advice.CorrectStoreSetting,
+	advice.GrantStoreAccess, advice.AllowStoreDeletion, advice.CheckStoreServer, advice.CheckStoreNetwork, advice.AuditStore,
+	advice.AddAgeIdentity, advice.TrustRotatedKey, advice.AllowUnprotected, advice.UseKeylessStore, advice.UsePlainSnapshot,
+	advice.ListBackups, advice.ChooseArchivedMoment, advice.BackUpTimeline, advice.CorrectExclude, advice.ExcludeFromRestore,
+	advice.SelectOwnNewest, advice.StartWithoutBackup, advice.ChangeVersion, advice.ExpandVolumes, advice.RepairNewVolume,
+	advice.SetSourceUser, advice.ListVotersOfSource, advice.SetVerifyWith, advice.DisarmSourceAlarm, advice.EndOtherMove,
+	advice.CheckBackupImage, advice.CheckJobClock, advice.RaiseJobMemory, advice.RepairJobSidecar, advice.InspectJob,
+}
+
+// Advisor builds the advice for a Job from NewJob. A pod is not trusted with a command, so no value comes from its result.
+type Advisor struct {
+	Job *batchv1.Job
+	// StoreName is the name of the Job's EtcdBackupStore, and Secret the data of that store's Secret. Both may be unknown. No value of
+	// Secret becomes part of an advice.
+	StoreName string
+	Secret    map[string][]byte
+}
+
+// Advise returns the advice for the reason and the names that the Job has reported. An unknown name gets none.
+func (a Advisor) Advise(reason backupformat.Reason, names []string) []advice.Advice {
+	var m message.Message
+	request := RequestOf(a.Job)
+	// The names replace the advice for the reason, except for those that only avoid the cause by selecting other data.
+	if !slices.ContainsFunc(names, func(name string) bool {
+		return name != advice.ExcludeFromRestore.Name && name != advice.ChooseArchivedMoment.Name
+	}) {
+		switch m.Advice = defaultAdvice[reason]; {
+		case MountedPVCName(a.Job) != "" && volumeAdvice[reason] != nil:
+			m.Advice = volumeAdvice[reason]
+		case request.Source.SecretName != "" && externalAdvice[reason] != nil:
+			m.Advice = externalAdvice[reason]
+		}
+	}
+	for _, name := range names {
+		m = m.Advise(advice.Lookup(name).If(slices.Contains(nameableAdvice, advice.Lookup(name))))
+	}
+	var filled message.Message
+	for _, entry := range m.Advice {
+		filled = filled.Advise(a.Fill(a.adapt(entry, request)))
+	}
+	return filled.Advice
+}
+
+// adapt returns the variant of an entry that fits the Job's store and owner.
+func (a Advisor) adapt(entry advice.Advice, r backupformat.Request) advice.Advice {
+	isBootstrap := a.ownerKind() == v1alpha1.KindEtcdCluster
+	switch entry {
+	case advice.ExcludeFromRestore:
+		return cmp.Or(advice.ExcludeAtBootstrap.If(isBootstrap), entry)
+	case advice.StartWithoutBackup:
+		return entry.If(isBootstrap)
+	case advice.SetS3Credentials, advice.SetStoreEndpoint, advice.TrustStoreCA, advice.SetStoreEncryption:
+		if SecretName(a.Job) == "" {
+			return advice.AddStoreSecret.If(MountedPVCName(a.Job) == "")
+		}
+	}
+	if scheme, _, _ := strings.Cut(r.Store.URL, ":"); entry == advice.SetS3Credentials {
+		return cmp.Or(advice.SetGCSCredentials.If(scheme == "gs"), advice.SetAzureCredentials.If(scheme == "azblob"), entry)
+	}
+	return entry
+}
+
+// Fill completes an entry of the catalog with the values of the Job.
+func (a Advisor) Fill(entry advice.Advice) advice.Advice {
+	r, field := RequestOf(a.Job), "spec.job"
+	switch kind := a.ownerKind(); {
+	case kind == v1alpha1.KindEtcdRestore:
+		field = "spec.backup.job"
+	case kind == v1alpha1.KindEtcdBackupSchedule:
+		field = "spec.template.job"
+	case kind == v1alpha1.KindEtcdCluster && r.Source.SecretName != "":
+		field = "spec.bootstrap.from.job"
+	case kind == v1alpha1.KindEtcdCluster:
+		field = "spec.bootstrap.restore.job"
+	}
+	entry = entry.With(
+		"job", a.Job.Name, "kind", a.ownerKind(), "field", field, "store", a.StoreName, "secret", SecretName(a.Job), "pvc", MountedPVCName(a.Job),
+		"source", r.Source.SecretName, "exclude", strings.Join(append(r.Selection.Exclude, "ENTRY"), ", "), // A patch replaces the whole list.
+		"idKey", cmp.Or(a.findKey("access-key-id"), "access-key-id"), "secretKey", cmp.Or(a.findKey("secret-access-key"), "secret-access-key"),
+		"tokenKey", a.findKey("session-token"), "endpointKey", cmp.Or(a.findKey("endpoint"), "endpoint"),
+		"azureKey", cmp.Or(a.findKey("account-key"), a.findKey("sas-token"), "account-key"))
+	if entry.IsLastResort { // A Job names one only when it has given up.
+		return entry.Proven()
+	}
+	return entry
+}
+
+// ownerKind returns the kind whose spec has the Job's settings. A Job of the plugin has those of its store.
+func (a Advisor) ownerKind() string {
+	return cmp.Or(metav1.GetControllerOf(a.Job), &metav1.OwnerReference{Kind: v1alpha1.KindEtcdBackupStore}).Kind
+}
+
+// findKey returns the name under which the Secret has a key, or "". A second name with another value would make the Secret invalid.
+func (a Advisor) findKey(key string) (found string) {
+	for name, value := range a.Secret {
+		if len(value) > 0 && (name == key || backupformat.KeyAliases[name] == key) {
+			found = max(found, name)
+		}
+	}
+	return found
+}
+
+// SecretName returns the name of the Secret with the credentials of a Job's store, or "".
+func SecretName(job *batchv1.Job) string {
+	for _, v := range job.Spec.Template.Spec.Volumes {
+		if v.Name == credentialsVolume && v.Secret != nil {
+			return v.Secret.SecretName
+		}
+	}
+	return ""
+}
