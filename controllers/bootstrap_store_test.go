@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -41,8 +42,12 @@ func TestBootstrapWithCorrectedStore(t *testing.T) {
 	f.createStoreSecret()
 	f.settle(t, f.cluster)
 	for name, correct := range map[string]func(){
-		"store":  func() { f.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.Region = "eu-central-1" }) },
-		"Secret": func() { f.setSecretKey("s3", "secret-access-key", "corrected") },
+		"store": func() { f.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.Region = "eu-central-1" }) },
+		"Secret": func() { // The operator's cached copy has not expired.
+			secret := getAs[corev1.Secret](t, keyIn(f.cluster, "s3"))
+			secret.StringData = map[string]string{"secret-access-key": "corrected"}
+			update(t, secret)
+		},
 	} {
 		failed := getAs[batchv1.Job](t, key)
 		finishJob(t, key, false, badCredentials)

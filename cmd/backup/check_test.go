@@ -39,7 +39,7 @@ func TestKeysDecideWhatIsAccepted(t *testing.T) {
 	}{
 		{},
 		{paths: paths{Age: missing}, want: "is not encrypted"},
-		{paths: paths{Signing: missing}, want: "Apply your saved keys"},
+		{paths: paths{Signing: missing}, want: "lacks the key private-key"},
 		{paths: paths{Signing: replaced}, want: "is not signed"},
 		{paths: paths{Signing: rotated}},
 		{paths: paths{Signing: missing}, trusted: []string{string(backupformat.EncodePublicKey(former))}},

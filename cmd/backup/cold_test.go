@@ -10,7 +10,8 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/storeserver"
 )
 
@@ -47,7 +48,7 @@ func TestColdBackup(t *testing.T) {
 		refused := s.read(backupformat.ExitRefused, newest)
 		assertResult(t, refused, backupformat.ColdStorage, needed, "storage class GLACIER", "The newest backup that works")
 		cold.Store("nothing")
-		advice.Follow(t, "job/ColdStorage", "restore or rehydrate it").Reached(refused.Reason, refused.Message).Cured(s.read(0, newest).Reason)
+		cure.Follow(t, advice.RehydrateObject).Reached(explain(refused)).Cured(s.read(0, newest).Reason)
 	}
 
 	cold.Store("/prod/demo/")

@@ -158,7 +158,7 @@ func (s *dialectStore) assertEmpty() {
 func assertResult(t *testing.T, result backupformat.Result, reason backupformat.Reason, phrases ...string) {
 	t.Helper()
 	for _, phrase := range phrases {
-		if result.Reason != reason || !strings.Contains(result.Message+result.Warning, phrase) {
+		if result.Reason != reason || !strings.Contains(explain(result).String()+result.Warning, phrase) {
 			t.Errorf("got %s: %s\nwant %s with %q", result.Reason, result.Message+result.Warning, reason, phrase)
 		}
 	}

@@ -151,10 +151,10 @@ func testRefusals(t *testing.T, server storeserver.ClientConfig, endpoint etcdEn
 		advice      string
 		maxRefusals int64
 	}{
-		"encryption not set": {requireEncryption("AES256", ""), backupformat.AccessDenied, "set server-side-encryption", 1},
-		"write only":         {allowOnly("s3:PutObject"), backupformat.AccessDenied, "list, read, write and delete", 1},
+		"encryption not set": {requireEncryption("AES256", ""), backupformat.AccessDenied, "If the bucket requires encryption", 1},
+		"write only":         {allowOnly("s3:PutObject"), backupformat.AccessDenied, "Check the permissions", 1},
 		// The second request has no condition.
-		"unknown rule": {dialect{400, "InvalidRequest", startsUpload}, backupformat.StoreRefused, "settings of the bucket", 2},
+		"unknown rule": {dialect{400, "InvalidRequest", startsUpload}, backupformat.StoreRefused, "the settings and the log", 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newDialectStore(t, server, c.dialect, nil)

@@ -14,7 +14,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/realetcd"
 )
 
@@ -48,7 +49,8 @@ func TestLinesExternal34(t *testing.T) {
 		write(clientv3.OpPut(key, "value"))
 	}
 	refused := save(backupformat.ExitRefused, "first", "3.7")
-	advice.Follow(t, "job/UnsupportedEtcd", `verifyWith to "3.5"`).Reached(refused.Reason, refused.Message).Cured(saveAndVerify("first").Reason)
+	assertResult(t, refused, backupformat.UnsupportedEtcd, "It needs etcd 3.5")
+	cure.Follow(t, advice.SetVerifyWith).Reached(explain(refused)).Cured(saveAndVerify("first").Reason)
 	for name, op := range map[string]clientv3.Op{"put": clientv3.OpPut("a", "last"), "deletion": clientv3.OpDelete("b")} {
 		_, err := client.Compact(t.Context(), write(op), clientv3.WithCompactPhysical())
 		must(t, err)

@@ -13,7 +13,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/version"
 )
 
@@ -188,4 +191,10 @@ func must(t *testing.T, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// explain returns the message that the operator makes of a result.
+func explain(r backupformat.Result) message.Message {
+	job := backuppod.NewJob(v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket", SecretName: "s3"}, backuppod.Settings{}, backupformat.Request{})
+	return message.New(r.Message, backuppod.Advisor{Job: job}.Advise(r.Reason, r.Advice)...)
 }

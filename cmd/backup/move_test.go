@@ -185,7 +185,7 @@ func TestMoveRepeatsBrokenCopy(t *testing.T) {
 	}
 }
 
-// TestMoveRefusals verifies that a source that cannot be moved ends the Job, with a message about the fields of a move.
+// TestMoveRefusals verifies that a source that cannot be moved ends the Job, with a message that names no field of a backup.
 func TestMoveRefusals(t *testing.T) {
 	start := func() *realetcd.Member { return realetcd.StartCluster(t, "old")[0] }
 	full, moving, guarded, target := start(), start(), start(), newMoveTarget(t, 1)
@@ -194,19 +194,19 @@ func TestMoveRefusals(t *testing.T) {
 	realetcd.EnableAuthWithReader(t, connect(t, clientv3.Config{Endpoints: []string{guarded.ClientURL}}), "reader", "/")
 	type data = map[string]string
 	cases := map[string]data{
-		"lacks the key endpoints":    {},
-		"the alarm NOSPACE":          {"endpoints": full.ClientURL},
-		"fence of another move":      {"endpoints": moving.ClientURL},
-		"the members of one cluster": {"endpoints": full.ClientURL + "," + moving.ClientURL},
-		"authentication failed":      {"endpoints": guarded.ClientURL, "username": "root", "password": "wrong"},
-		"permission denied":          {"endpoints": guarded.ClientURL, "username": "reader", "password": realetcd.Password},
+		"lacks the key endpoints": {},
+		"the alarm NOSPACE":       {"endpoints": full.ClientURL},
+		"fence of another move":   {"endpoints": moving.ClientURL},
+		"belongs to etcd cluster": {"endpoints": full.ClientURL + "," + moving.ClientURL},
+		"authentication failed":   {"endpoints": guarded.ClientURL, "username": "root", "password": "wrong"},
+		"permission denied":       {"endpoints": guarded.ClientURL, "username": "reader", "password": realetcd.Password},
 	}
 	if !testing.Short() { // The Job tries for 45 seconds.
 		cases["connection refused"] = data{"endpoints": realetcd.New(t, "down").ClientURL}
 	}
 	for want, secret := range cases {
 		message := runRequest(t, backupformat.ExitRefused, target.request(secret)).Message
-		if !strings.Contains(message, want) || !strings.Contains(message, "spec.bootstrap.from") || strings.Contains(message, "spec.external") {
+		if !strings.Contains(message, want) || strings.Contains(message, "spec.external") {
 			t.Errorf("got %q, want %q", message, want)
 		}
 	}

@@ -35,7 +35,7 @@ func (o *operation) loadSigningKey() (ed25519.PrivateKey, error) {
 	}
 	key, err := backupformat.ParsePrivateKey(text)
 	if err != nil {
-		return nil, backupformat.BadKey.Errorf("private-key in the Secret that signing.secretName names is invalid: %w", err)
+		return nil, backupformat.BadKey.Errorf("the key private-key in the Secret that signing.secretName names is invalid: %w", err)
 	}
 	return key, nil
 }
@@ -46,7 +46,7 @@ func (o *operation) loadTrustedKeys() (keys []ed25519.PublicKey, _ error) {
 	for _, text := range o.Store.TrustedPublicKeys {
 		parsed, err := backupformat.ParsePublicKeys([]byte(text))
 		if err != nil {
-			return nil, backupformat.BadKey.Errorf("spec.trustedPublicKeys of the EtcdBackupStore is invalid: %w", err)
+			return nil, backupformat.BadKey.Errorf("the field spec.trustedPublicKeys of the EtcdBackupStore is invalid: %w", err)
 		}
 		keys = append(keys, parsed...)
 	}
@@ -56,7 +56,7 @@ func (o *operation) loadTrustedKeys() (keys []ed25519.PublicKey, _ error) {
 	if text, err := os.ReadFile(filepath.Join(o.Paths.Signing, backupformat.KeyPublicKeys)); err == nil && len(text) > 0 {
 		former, err := backupformat.ParsePublicKeys(text)
 		if err != nil {
-			return nil, backupformat.BadKey.Errorf("public-keys in the Secret that signing.secretName names is invalid: %w", err)
+			return nil, backupformat.BadKey.Errorf("the key public-keys in the Secret that signing.secretName names is invalid: %w", err)
 		}
 		keys = append(keys, former...)
 	}

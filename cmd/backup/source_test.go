@@ -4,6 +4,7 @@ import (
 	"crypto/x509"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,7 +13,8 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/realetcd"
 )
 
@@ -64,14 +66,16 @@ func TestExternalEtcd(t *testing.T) {
 	byName := func(url string) string { return strings.Replace(url, "127.0.0.1", "localhost", 1) }
 	twice := plain.ClientURL + "," + byName(plain.ClientURL)
 	certs["endpoints"] += "\n" + plain.ClientURL + " " + byName(secure.ClientURL)
-	save := func(code int, endpoints string, secret data) (backupformat.Reason, string) {
-		result := runRequest(t, code, saveExternal(t, t.TempDir(), "first", endpoints, secret))
-		return result.Reason, result.Message
+	save := func(code int, endpoints string, secret data) backupformat.Result {
+		return runRequest(t, code, saveExternal(t, t.TempDir(), "first", endpoints, secret))
 	}
-	advice.Follow(t, "job/SourceRefused", "a user with the role root").
-		Reached(save(backupformat.ExitRefused, guarded, login("", ""))).Cured(save(0, guarded, login("root", realetcd.Password)))
-	advice.Follow(t, "job/DifferentClusters", "List only the members of one cluster").
-		Reached(save(backupformat.ExitRefused, plain.ClientURL+","+secure.ClientURL, certs)).Cured(save(0, secure.ClientURL, certs))
+	if r := save(backupformat.ExitRefused, guarded, login("", "")); !slices.Equal(r.Advice, []string{advice.SetSourceUser.Name}) {
+		t.Errorf("without a user, the result is %+v", r)
+	}
+	cure.Follow(t, advice.CorrectSourceSecret).Reached(explain(save(backupformat.ExitRefused, twice, data{"endpoints": plain.ClientURL}))).
+		Cured(save(0, twice, data{"endpoints": twice}).Reason)
+	cure.Follow(t, advice.ListVotersOfSource).Reached(explain(save(backupformat.ExitRefused, plain.ClientURL+","+secure.ClientURL, certs))).
+		Cured(save(0, secure.ClientURL, certs).Reason)
 	fromTerminal := data{}
 	for key, value := range certs {
 		fromTerminal[key] = strings.TrimSuffix(strings.ReplaceAll(value, "\n", "\r\n"), "\n")
@@ -91,7 +95,7 @@ func TestExternalEtcd(t *testing.T) {
 		"unrelated Secret":  {guarded, data{"username": "root", "password": realetcd.Password}, backupformat.SourceRefused, "does not list"},
 		"two clusters":      {plain.ClientURL + "," + secure.ClientURL, certs, backupformat.DifferentClusters, secure.ClientURL},
 		"wrong password":    {guarded, login("root", "wrong"), backupformat.SourceRefused, "authentication failed"},
-		"no user":           {guarded, login("", ""), backupformat.SourceRefused, "role root"},
+		"no user":           {guarded, login("", ""), backupformat.SourceRefused, "etcd rejects the user"},
 		"not root":          {guarded, login("reader", realetcd.Password), backupformat.SourceRefused, "permission denied"},
 		"wrong host":        {byName(secure.ClientURL), certs, backupformat.NoMember, "x509"},
 		"no certificate":    {secure.ClientURL, data{"endpoints": secure.ClientURL, "ca.crt": certs["ca.crt"]}, backupformat.NoMember, "remote error: tls"},

@@ -54,7 +54,7 @@ func TestDrill(t *testing.T) {
 	if result := ns.waitForDrill("damaged", v1alpha1.DrillFailed, metav1.ConditionFalse); !strings.Contains(result.Message, "damaged") {
 		t.Errorf("the message for damaged data is %q", result.Message)
 	}
-	if result := ns.waitForDrill("swapped", v1alpha1.DrillFailed, metav1.ConditionFalse); !strings.Contains(result.Message, "somebody has replaced it") {
+	if result := ns.waitForDrill("swapped", v1alpha1.DrillFailed, metav1.ConditionFalse); !strings.Contains(result.Message, "is not the backup that was made") {
 		t.Errorf("the message for a replaced backup is %q", result.Message)
 	}
 	c.waitForCondition(v1alpha1.ConditionBackupHealthy, metav1.ConditionFalse, string(reason.DrillFailed), `EtcdBackupSchedule "damaged"`)

@@ -44,7 +44,7 @@ func TestReappliedBackup(t *testing.T) {
 	newFiles.write(t, forged)
 	byName := ns.createCluster("by-name", 1, withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "nightly"}))
 	byLocation := ns.createCluster("by-place", 1, withBootstrapFrom(v1alpha1.BackupSelector{StoreName: "signed", ClusterName: "demo"}))
-	byName.waitForStalled(string(reason.RestoreFailed), "somebody has replaced it", "Restore another backup")
+	byName.waitForStalled(string(reason.RestoreFailed), "is not the backup that was made")
 	byLocation.waitForStalled(string(reason.RestoreFailed), "is not signed with a key", "No other backup can be restored")
 	newFiles.write(t, genuine)
 	kubectl(t, "-n", ns.name, "delete", "job", "by-name-restore", "by-place-restore")

@@ -37,7 +37,7 @@ func TestStoreMoved(t *testing.T) {
 	at := moved.Status.CompletionTime.UTC().Add(time.Second).Format(time.RFC3339)
 	s.apply(clusterManifest("storeName: new", fmt.Sprintf("bootstrap: {restore: {at: %q}}", at)))
 	s.backUp("newest")
-	s.waitForUnhealthy(reason.RecoveryBroken, "Remove at")
+	s.waitForUnhealthy(reason.RecoveryBroken, "has at or revision")
 	s.apply(corrected)
 	s.waitForHealthy()
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -58,10 +59,10 @@ var nameableAdvice = []advice.Advice{
 // Advisor builds the advice for a Job from NewJob. A pod is not trusted with a command, so no value comes from its result.
 type Advisor struct {
 	Job *batchv1.Job
-	// StoreName is the name of the Job's EtcdBackupStore, and Secret the data of that store's Secret. Both may be unknown. No value of
-	// Secret becomes part of an advice.
+	// StoreName is the name of the Job's EtcdBackupStore, or empty if that is unknown.
 	StoreName string
-	Secret    map[string][]byte
+	// ReadSecret, unless it is nil, returns the store's Secret or nil. Only the names of its keys become part of an advice.
+	ReadSecret func(name string) *corev1.Secret
 }
 
 // Advise returns the advice for the reason and the names that the Job has reported. An unknown name gets none.
@@ -121,12 +122,16 @@ func (a Advisor) Fill(entry advice.Advice) advice.Advice {
 	case kind == v1alpha1.KindEtcdCluster:
 		field = "spec.bootstrap.restore.job"
 	}
+	secret := &corev1.Secret{}
+	if a.ReadSecret != nil && (entry == advice.SetS3Credentials || entry == advice.SetAzureCredentials || entry == advice.SetStoreEndpoint) {
+		secret = cmp.Or(a.ReadSecret(SecretName(a.Job)), secret)
+	}
 	entry = entry.With(
 		"job", a.Job.Name, "kind", a.ownerKind(), "field", field, "store", a.StoreName, "secret", SecretName(a.Job), "pvc", MountedPVCName(a.Job),
 		"source", r.Source.SecretName, "exclude", strings.Join(append(r.Selection.Exclude, "ENTRY"), ", "), // A patch replaces the whole list.
-		"idKey", cmp.Or(a.findKey("access-key-id"), "access-key-id"), "secretKey", cmp.Or(a.findKey("secret-access-key"), "secret-access-key"),
-		"tokenKey", a.findKey("session-token"), "endpointKey", cmp.Or(a.findKey("endpoint"), "endpoint"),
-		"azureKey", cmp.Or(a.findKey("account-key"), a.findKey("sas-token"), "account-key"))
+		"idKey", cmp.Or(findKey(secret, "access-key-id"), "access-key-id"), "secretKey", cmp.Or(findKey(secret, "secret-access-key"), "secret-access-key"),
+		"tokenKey", findKey(secret, "session-token"), "endpointKey", cmp.Or(findKey(secret, "endpoint"), "endpoint"),
+		"azureKey", cmp.Or(findKey(secret, "account-key"), findKey(secret, "sas-token"), "account-key"))
 	if entry.IsLastResort { // A Job names one only when it has given up.
 		return entry.Proven()
 	}
@@ -139,8 +144,8 @@ func (a Advisor) ownerKind() string {
 }
 
 // findKey returns the name under which the Secret has a key, or "". A second name with another value would make the Secret invalid.
-func (a Advisor) findKey(key string) (found string) {
-	for name, value := range a.Secret {
+func findKey(secret *corev1.Secret, key string) (found string) {
+	for name, value := range secret.Data {
 		if len(value) > 0 && (name == key || backupformat.KeyAliases[name] == key) {
 			found = max(found, name)
 		}

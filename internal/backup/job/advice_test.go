@@ -1,90 +1,54 @@
 package job
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"regexp"
 	"testing"
-	"time"
 
 	"filippo.io/age"
+	batchv1 "k8s.io/api/batch/v1"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/backup/stream"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/timeline"
-	"github.com/quorate/quorate/internal/operator/backups/backupplan"
-	"github.com/quorate/quorate/internal/operator/plan/state"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/test/cure"
 )
 
-// resultOf returns the reason and the message that a Job reports for err.
-func resultOf(err error) (backupformat.Reason, string) {
-	if err == nil {
-		return "", ""
+// follow verifies that run fails with the advice, and succeeds after the fix, which gets that error.
+func follow(c *cure.Cure, run func() error, fix func(error)) {
+	err := run()
+	c.Reached(message.New(fmt.Sprint(err), backuppod.Advisor{Job: &batchv1.Job{}}.Advise(ReasonOf(err), backupformat.AdviceOf(err))...))
+	fix(err)
+	if err := run(); err != nil {
+		c.Cured(ReasonOf(err), err)
+	} else {
+		c.Cured("")
 	}
-	return ReasonOf(err), err.Error()
 }
 
-// TestFailedBackupAdvice follows the message of an EtcdBackup whose Job has failed. The next backup has another name, and finds the
-// store as the failed one left it.
-func TestFailedBackupAdvice(t *testing.T) {
-	const another = "make another EtcdBackup"
-	var (
-		source   *fakeCluster
-		st       *faultyStore
-		o        SaveOptions
-		deadline time.Duration
-	)
-	recipients, ids := newAgeKeyPair(t)
-	withoutQuorum, nothing := func() { o.AllowNoQuorum = true }, func() {}
-	for _, c := range []struct {
-		cure          *advice.Cure
-		cause, follow func()
-	}{
-		{advice.Follow(t, "job/NoQuorum", "set spec.withoutQuorum to true in a new EtcdBackup"), func() { source.listErr = errors.New("no leader") }, withoutQuorum},
-		{advice.Follow(t, "job/KeysDiffer", "spec.withoutQuorum: true"), func() {
-			source.hashes = map[string]etcdclient.HashKV{"http://demo-1:2379": {Revision: 92, CompactRevision: 3, Hash: 8}, "http://demo-3:2379": {}}
-		}, withoutQuorum},
-		{advice.Follow(t, "job/NoMember", "check the network"), func() { source.statuses = nil }, func() { source = newThreeMemberCluster() }},
-		{advice.Follow(t, "job/SnapshotFailed", another), func() { source.failingSnapshots = 1 }, nothing},
-		{advice.Follow(t, "job/WrongCluster", another), func() { o.Cluster.ID = "c0" }, func() { o.Cluster.ID = "c1" }},
-		{advice.Follow(t, "job/NameTaken", "choose another name"), func() { mustSave(t, source, st, o); o.Cluster.UID = "u2" }, nothing},
-		{advice.Follow(t, "job/NotTrusted", "Make a new backup"), func() { mustSave(t, source, st, o); o.Signer = backupformat.JobKey("j") }, nothing},
-		{advice.Follow(t, "job/NotFound", another), func() { must(t, st.Delete(t.Context(), mustSave(t, source, st, o).Manifest.DataKey())) }, nothing},
-		{advice.Follow(t, "job/ObjectExists", another), func() {
-			st.beforeWrite = func(string, string) error {
-				return st.Store.PutBytes(t.Context(), "first.db.zst", false, []byte("of another Job"))
-			}
-		}, nothing},
-		{advice.Follow(t, "job/TimedOut", another), func() { source.hangs, deadline = true, 50*time.Millisecond },
-			func() { source.hangs, deadline = false, time.Hour }},
-		{advice.Follow(t, "job/BadRequest", "the Secret must have identities"),
-			func() { o.Stream.Recipients, o.SnapshotPath = recipients, t.TempDir()+"/db" }, func() { o.Identities = ids }},
+// TestSaveAdvice follows the advice for members that cannot confirm a backup.
+func TestSaveAdvice(t *testing.T) {
+	for _, cause := range []func(*fakeCluster){
+		func(c *fakeCluster) { c.listErr = errors.New("no leader") },
+		func(c *fakeCluster) {
+			c.hashes = map[string]etcdclient.HashKV{"http://demo-1:2379": {Revision: 92, CompactRevision: 3, Hash: 8}, "http://demo-3:2379": {}}
+		},
 	} {
-		source, st, o, deadline = newThreeMemberCluster(), &faultyStore{Store: newStore(t)}, newSaveOptions("first"), time.Hour
+		source, st, o := newThreeMemberCluster(), newStore(t), newSaveOptions("first")
 		o.Attempts = 1
-		save := func() (backupformat.Reason, string) {
-			ctx, cancel := context.WithTimeout(t.Context(), deadline)
-			defer cancel()
-			_, err := Save(ctx, source, st, o)
-			return resultOf(err)
-		}
-		c.cause()
-		failed, report := backupplan.Job{State: state.JobFailed}, &backupformat.Result{}
-		report.Reason, report.Message = save()
-		failed.Conclude(nil, report)
-		d := backupplan.Next(backupplan.Observation{SaveJob: failed})
-		c.cure.Reached(d.Reason, d.Message)
-		c.follow()
-		o.Name = "second"
-		c.cure.Cured(save())
+		cause(source)
+		save := func() error { _, err := Save(t.Context(), source, st, o); return err }
+		follow(cure.Follow(t, advice.SaveOneMember), save, func(error) { o.AllowNoQuorum = true })
 	}
 }
 
-// TestKeyAdvice follows the advice from an invalid key, through a wrong one, to the right one.
+// TestKeyAdvice follows the advice for an invalid key, and for a wrong one.
 func TestKeyAdvice(t *testing.T) {
 	st, o := newStore(t), newSaveOptions("first")
 	right, err := age.GenerateX25519Identity()
@@ -94,42 +58,70 @@ func TestKeyAdvice(t *testing.T) {
 	o.Stream.Recipients, err = stream.ParseRecipients([]byte(right.Recipient().String()))
 	must(t, err)
 	mustSave(t, newThreeMemberCluster(), st, o)
-	read := func(key fmt.Stringer) (backupformat.Reason, string) {
-		ids, err := stream.ParseIdentities([]byte(key.String()))
+	keys := right.Recipient().String()
+	read := func() error {
+		ids, err := stream.ParseIdentities([]byte(keys))
 		if err == nil {
 			_, err = (Reader{Store: st, Identities: ids}).Read(t.Context(), byName(o.Name).Selection)
 		}
-		return resultOf(err)
+		return err
 	}
-	advice.Follow(t, "job/BadKey", "begins with AGE-SECRET-KEY-").Reached(read(right.Recipient())).Cured(read(right))
-	advice.Follow(t, "job/WrongKey", right.Recipient().String()+". Put it under identities").Reached(read(wrong)).Cured(read(right))
+	follow(cure.Follow(t, advice.CorrectStoreKeys), read, func(error) { keys = right.String() })
+	keys = wrong.String()
+	follow(cure.Follow(t, advice.AddAgeIdentity), read, func(error) { keys += "\n" + right.String() })
 }
 
-// TestExcludeAdvice verifies that a restore succeeds with the value of exclude that its refusal shows.
-func TestExcludeAdvice(t *testing.T) {
-	follow := func(cure *advice.Cure, h *history) {
-		_, err := h.send()
-		cure.Reached(resultOf(err))
-		var exclude []string
-		must(t, json.Unmarshal([]byte(regexp.MustCompile(`\[".*?\]`).FindString(fmt.Sprint(err))), &exclude))
-		_, err = h.send(exclude...)
-		cure.Cured(resultOf(err))
+// TestSelectionAdvice follows the advice for a restore that finds no state to take.
+func TestSelectionAdvice(t *testing.T) {
+	var a archived
+	exclude := func(err error) {
+		must(t, json.Unmarshal([]byte(regexp.MustCompile(`\[".*?\]`).FindString(fmt.Sprint(err))), &a.selector.Exclude))
 	}
-	type manifest = backupformat.Manifest
-	for cure, cause := range map[*advice.Cure]func(*history, manifest){
-		advice.Follow(t, "job/NoBackup", "exclude: "):           func(h *history, m manifest) { must(t, h.st.Delete(t.Context(), m.DataKey())) },
-		advice.Follow(t, "job/Damaged", "exclude: "):            func(h *history, m manifest) { h.put(2, m.DataKey(), []byte("cut")) },
-		advice.Follow(t, "job/BrokenManifest", "exclude: "):     func(h *history, m manifest) { h.put(2, m.Name+".json", []byte("{")) },
-		advice.Follow(t, "job/CompetingTimelines", "exclude: "): func(h *history, _ manifest) { h.save(3, timeline.Origin{}.Begin(0xb1, 0)) },
+	saveNewest := func() backupformat.Manifest { return a.save(2, a.timeline) }
+	distrust := func() { a.selector.SignedBy[0] = make([]byte, 32) }
+	for _, c := range []struct {
+		cure  *cure.Cure
+		cause func()
+		fix   func(error)
+	}{
+		{cure.Follow(t, advice.ExcludeFromRestore), func() { must(t, a.st.Delete(t.Context(), saveNewest().DataKey())) }, exclude},
+		{cure.Follow(t, advice.ExcludeFromRestore), func() { a.put(2, saveNewest().DataKey(), []byte("cut")) }, exclude},
+		{cure.Follow(t, advice.ExcludeFromRestore), func() { a.put(2, saveNewest().Name+".json", []byte("{")) }, exclude},
+		{cure.Follow(t, advice.ExcludeFromRestore), func() { a.save(3, timeline.Origin{}.Begin(0xb1, 0)) }, exclude},
+		{cure.Follow(t, advice.ExcludeFromRestore), func() { a.putSegments(20, 25) }, exclude},
+		{cure.Follow(t, advice.ChooseArchivedMoment), func() { a.selector.Revision = 99 }, func(error) { a.selector.Revision = 10 }},
+		{cure.Follow(t, advice.BackUpTimeline), func() { a.restoredTo(0xa2, 7, 100).putSegments(103, 110) },
+			func(error) { a.restoredTo(0xa2, 7, 100).saveBase(110, 110, 110) }},
+		{cure.Follow(t, advice.TrustRotatedKey), distrust, func(error) { a.selector.SignedBy = newHistory(t).selector.SignedBy }},
+		{cure.Follow(t, advice.AllowUnprotected), distrust, func(error) { a.selector.Name, a.selector.AllowUnprotected = "prod/demo/b3", true }},
+		{cure.Follow(t, advice.UseKeylessStore), func() { distrust(); a.selector.Revision = 7 }, func(error) { a.selector.Trust = Trust{} }},
+		{cure.Follow(t, advice.UsePlainSnapshot), func() { a.selector = byFile("db"); a.put(2, "db", []byte("\xfd7zXZ\x00 and more")) },
+			func(error) { a.put(2, "db", newSnapshot(1, 512*20)) }},
 	} {
-		h := newHistory(t)
-		h.save(1, firstTimeline)
-		cause(h, h.save(2, firstTimeline))
-		follow(cure, h)
+		a = newArchived(t)
+		a.saveBase(3, 2, 3)
+		a.putSegments(3, 10)
+		c.cause()
+		follow(c.cure, func() error {
+			_, err := a.selector.reader(a.st, a.ids).Read(t.Context(), a.selector.Selection)
+			return err
+		}, c.fix)
 	}
-	a := newArchived(t)
-	a.saveBase(3, 2, 3)
-	a.putSegments(3, 10)
-	a.putSegments(20, 25)
-	follow(advice.Follow(t, "job/NotArchived", "exclude: "), a.history)
+}
+
+// TestRecoveryAdvice follows the advice for a recovery that would skip the newest backup.
+func TestRecoveryAdvice(t *testing.T) {
+	h := newHistory(t)
+	h.save(1, firstTimeline)
+	newest := h.save(4, firstTimeline)
+	check := func() backupformat.Recovery {
+		r, err := h.selector.reader(h.st, h.ids).CheckRecovery(t.Context(), h.selector.Selection, &newest)
+		must(t, err)
+		return r
+	}
+	h.selector.Exclude = []string{"h4"}
+	r := check()
+	c := cure.Follow(t, advice.CorrectExclude).Reached(message.New(r.Problem, backuppod.Advisor{Job: &batchv1.Job{}}.Advise(r.Reason, r.Advice)...))
+	h.selector.Exclude = nil
+	c.Cured(check().Problem)
 }

@@ -240,7 +240,7 @@ func TestArchiveFromBeforeTheKeys(t *testing.T) {
 	a.recipients = recipients
 	a.putSegments(15, 25)
 	a.saveBase(20, 2, 20)
-	a.wantError(a.revision(12), archiveConsentAdvice)
+	a.wantError(a.revision(12), "is not encrypted")
 	a.selector.Trust, a.ids = Trust{}, stream.Identities{}
 	a.wantRevision(a.revision(12), 12)
 }

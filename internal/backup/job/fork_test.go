@@ -104,7 +104,7 @@ func TestForkKeepsItsUsers(t *testing.T) {
 
 // TestInexactFork verifies that a recovery stops if it cannot rebuild the fork exactly, and says what each choice loses.
 func TestInexactFork(t *testing.T) {
-	const undone = "brings back the changes after revision 17, which a restore had undone. To leave them out, also set revision: 17"
+	const undone = "brings back the changes after revision 17, which a restore had undone, unless revision: 17 is set too"
 	survivor := func(a archived, revision int64) archived {
 		a = a.restoredTo(0xa2, revision, 100)
 		a.timeline.Recoveries = 1

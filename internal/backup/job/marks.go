@@ -61,8 +61,8 @@ func selectMark(before records.Mark, marks []records.Mark, at time.Time) (record
 		case next.Revision == before.Revision:
 			before.UnixMilli = at.UnixMilli()
 		case before.Revision != 0 && before.UnixMilli < at.UnixMilli() && next.UnixMilli-before.UnixMilli > archive.MaxMarkDistance.Milliseconds():
-			return records.Mark{}, backupformat.Advise(backupformat.NotArchived.Errorf("the archive has the writes around %s, but not their times, because the archiver "+
-				"was not running. %s, %s, and the revisions between them can be restored",
+			return records.Mark{}, backupformat.Advise(backupformat.NotArchived.Errorf("the archive has the writes around %s, but not their times, "+
+				"because the archiver was not running. %s, %s, and the revisions between them can be restored",
 				backupformat.FormatMoment(at),
 				describeMoment(time.UnixMilli(before.UnixMilli), before.Revision), describeMoment(time.UnixMilli(next.UnixMilli), next.Revision)),
 				advice.ChooseArchivedMoment)

@@ -2,6 +2,7 @@ package job
 
 import (
 	"path"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -19,12 +20,12 @@ func TestCheckRecovery(t *testing.T) {
 		want   string
 	}{
 		"nothing is wrong":             {func(*history) {}, ""},
-		"a forgotten at":               {func(h *history) { h.selector.At = atHour(1) }, "Remove at"},
-		"the newest is excluded":       {func(h *history) { h.selector.Exclude = []string{"h4"} }, "from exclude"},
-		"another name":                 {func(h *history) { h.selector.Cluster = "other" }, "clusterName"},
+		"a forgotten at":               {func(h *history) { h.selector.At = atHour(1) }, "has at or revision"},
+		"the newest is excluded":       {func(h *history) { h.selector.Exclude = []string{"h4"} }, "exclude has the latter"},
+		"another name":                 {func(h *history) { h.selector.Cluster = "other" }, "has no manifest"},
 		"a key that does not fit":      {func(h *history) { _, h.ids = newAgeKeyPair(h.t) }, "identit"},
 		"a forged backup":              {func(h *history) { h.signer = backupformat.JobKey("forged"); h.save(5, firstTimeline) }, `exclude: ["h5"]`},
-		"an outdated copy of the keys": {func(h *history) { h.selector.SignedBy[0] = make([]byte, 32) }, "apply the latest copy"},
+		"an outdated copy of the keys": {func(h *history) { h.selector.SignedBy[0] = make([]byte, 32) }, "keys were rotated"},
 		"a copy since then":            {func(h *history) { h.save(6, forkAt(5, 0xa2, firstTimeline)) }, `exclude: ["a2"]`},
 		"a copy before":                {func(h *history) { h.save(3, forkAt(2, 0xa2, firstTimeline)) }, "timelines compete"},
 		"an excluded copy":             {func(h *history) { h.save(6, forkAt(5, 0xa2, firstTimeline)); h.selector.Exclude = []string{"a2"} }, ""},
@@ -50,7 +51,7 @@ func TestCheckRecoveryWithoutFault(t *testing.T) {
 	h := newHistory(t)
 	reader := h.selector.reader(h.st, stream.Identities{})
 	check := func(name, want string, newest *backupformat.Manifest) {
-		if got, err := reader.CheckRecovery(t.Context(), h.selector.Selection, newest); err != nil || got != (backupformat.Recovery{Backup: want}) {
+		if got, err := reader.CheckRecovery(t.Context(), h.selector.Selection, newest); err != nil || !reflect.DeepEqual(got, backupformat.Recovery{Backup: want}) {
 			t.Errorf("%s: got %+v, %v", name, got, err)
 		}
 	}

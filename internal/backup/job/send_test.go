@@ -207,7 +207,7 @@ func TestSendOfADeletedBackup(t *testing.T) {
 		must(t, st.Delete(t.Context(), key))
 		v := &fakeVolume{name: "a"}
 		_, err := selector.reader(st, stream.Identities{}).Send(t.Context(), selector.Selection, []Target{v})
-		if ReasonOf(err) != backupformat.NoBackup || !strings.Contains(err.Error(), "Restore another backup") || v.putCalls > 0 {
+		if ReasonOf(err) != backupformat.NoBackup || !strings.Contains(err.Error(), "has deleted it") || v.putCalls > 0 {
 			t.Errorf("without %s: %d volumes were written to: %v", key, v.putCalls, err)
 		}
 	}

@@ -53,8 +53,7 @@ func TestUnknownFormat(t *testing.T) {
 
 			for _, op := range slices.Sorted(maps.Keys(errs)) {
 				err := errs[op]
-				cause, _, hasAdvice := strings.Cut(fmt.Sprint(err), "Upgrade Quorate")
-				if ReasonOf(err) != backupformat.UnknownFormat || !hasAdvice || !strings.Contains(cause, "format version") {
+				if ReasonOf(err) != backupformat.UnknownFormat || !strings.Contains(fmt.Sprint(err), "format version") {
 					t.Errorf("%s: reason %s: %v", op, ReasonOf(err), err)
 				}
 			}
@@ -86,10 +85,10 @@ func TestUnknownFormatMayBeNewest(t *testing.T) {
 }
 
 func TestUnknownFormatNamesRelease(t *testing.T) {
-	for toolVersion, want := range map[string]string{`"v0.9.1"`: "v0.9.1,", `"v0.9.1 from evil.example"`: "the release", `{"major": 1}`: "the release"} {
+	for toolVersion, want := range map[string]string{`"v0.9.1"`: "v0.9.1,", `"v0.9.1 from evil.example"`: "an unknown", `{"major": 1}`: "an unknown"} {
 		st := newStore(t)
 		must(t, st.PutBytes(t.Context(), backupformat.ManifestName(futureBackup), true, []byte(`{"formatVersion": 2, "toolVersion": `+toolVersion+`}`)))
-		if _, err := (Reader{Store: st}).Read(t.Context(), demoSelector.Selection); !strings.Contains(fmt.Sprint(err), "Upgrade Quorate to "+want) {
+		if _, err := (Reader{Store: st}).Read(t.Context(), demoSelector.Selection); !strings.Contains(fmt.Sprint(err), "written by "+want) {
 			t.Errorf("%s: %v", toolVersion, err)
 		}
 	}

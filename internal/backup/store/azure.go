@@ -48,7 +48,7 @@ func newAzureClient(loc location, creds secretFiles, options azcore.ClientOption
 		}
 		sharedKey, err := azblob.NewSharedKeyCredential(account, key)
 		if err != nil {
-			return nil, &Error{Reason: BadCredentials, Message: "account-key in the store's Secret is not in base64"}
+			return nil, &Error{Reason: BadCredentials, Message: "the key account-key in the store's Secret is not in base64"}
 		}
 		return container.NewClientWithSharedKeyCredential(containerURL, sharedKey, clientOptions)
 	case sas != "":

@@ -25,10 +25,10 @@ func TestDirectoryWithoutLinks(t *testing.T) {
 	}
 }
 
-// TestDirectoryDenied verifies that a permission error names the user ID, because a volume has no credentials.
+// TestDirectoryDenied verifies that a permission error quotes the system.
 func TestDirectoryDenied(t *testing.T) {
 	s := storeFixture{options: Options{URL: "file://" + t.TempDir()}}.openStore(t)
-	if err := s.translateError("write", "a", syscall.EACCES); ReasonOf(err) != AccessDenied || !strings.Contains(err.Error(), "65532") {
+	if err := s.translateError("write", "a", syscall.EACCES); ReasonOf(err) != AccessDenied || !strings.Contains(err.Error(), "(permission denied)") {
 		t.Errorf("unexpected error: %v", err)
 	}
 }
@@ -38,7 +38,7 @@ func TestDirectoryDenied(t *testing.T) {
 func TestDirectoryNameTooLong(t *testing.T) {
 	s := storeFixture{options: Options{URL: "file://" + t.TempDir()}}.openStore(t)
 	err := s.PutBytes(t.Context(), strings.Repeat("x", 260)+"/a", true, []byte("1"))
-	if err == nil || !strings.HasSuffix(err.Error(), "(file name too long): check the volume, and the path in the store's URL") {
+	if err == nil || !strings.HasSuffix(err.Error(), "(file name too long)") {
 		t.Errorf("unexpected error: %v", err)
 	}
 }

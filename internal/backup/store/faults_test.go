@@ -261,7 +261,7 @@ func TestErrorResponses(t *testing.T) {
 			s := fixture.openStore(t)
 			err := s.Check(t.Context())
 			fixture.assertError(t, err, c.want)
-			if text := fmt.Sprint(err); !strings.Contains(text, c.code+": the explanation") || strings.Contains(text, "\u202e") || len(text) > 1000 {
+			if text := fmt.Sprint(err); !strings.Contains(text, c.code+`, "the explanation`) || strings.Contains(text, "\u202e") || len(text) > 1000 {
 				t.Errorf("want the store's explanation, sanitized and bounded: %s", text)
 			}
 			if strings.Contains(fmt.Sprint(err), "connection was lost") {

@@ -73,7 +73,7 @@ func newGCSTokenSource(ctx context.Context, creds secretFiles) (oauth2.TokenSour
 	// Accept only a service account key. Other types of credentials file can specify commands to run and URLs to request.
 	account, err := google.JWTConfigFromJSON(text, storage.ScopeReadWrite)
 	if err != nil {
-		return nil, &Error{Reason: BadCredentials, Message: fileGCS + " in the store's Secret is not the JSON key of a service account"}
+		return nil, &Error{Reason: BadCredentials, Message: "the key " + fileGCS + " in the store's Secret is not that of a service account"}
 	}
 	return account.TokenSource(ctx), nil
 }

@@ -106,7 +106,7 @@ func TestProxyErrors(t *testing.T) {
 		}{
 			{strings.Replace(proxy, "user", "stranger", 1), "the proxy denies", ProxyDenied},
 			{proxy, "the proxy answers HTTP 502", Unreachable},
-			{freeport.Address(t), "at the proxy: connection refused", Unreachable},
+			{freeport.Address(t), "the proxy cannot be reached (connection refused)", Unreachable},
 		} {
 			requests.Store(0)
 			fixture := storeFixture{options: addSecretKey(t, o, fileHTTPSProxy, c.proxy), canaries: canaries}

@@ -99,7 +99,7 @@ func loadRootCAs(extraPEM []byte) (*x509.CertPool, error) {
 		pool = x509.NewCertPool()
 	}
 	if !pool.AppendCertsFromPEM(extraPEM) {
-		return nil, newLocationError("ca.crt in the store's Secret has no certificate in PEM")
+		return nil, newLocationError("the key ca.crt in the store's Secret has no certificate in PEM")
 	}
 	return pool, nil
 }

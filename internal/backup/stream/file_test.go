@@ -16,7 +16,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/internal/lib/advice"
 )
 
 // The pack functions write to memory, which cannot fail.
@@ -140,7 +140,7 @@ func TestUnknownFileFormats(t *testing.T) {
 		"encrypted zip":              packZip(snapshot, zip.FileHeader{Flags: 1}, "a"),
 		"another compression":        packZip(snapshot, zip.FileHeader{Method: zstd.ZipMethodWinZip}, "a"),
 		"128 MiB of memory":          []byte("\x28\xb5\x2f\xfd\x00\xa0\x01\x00\x00"),
-		"member/snap/db":             database,
+		"without the SHA-256":        database,
 	} {
 		_, err := readFile(newFile(content))
 		if text := fmt.Sprint(err); reasonOf(err) != backupformat.UnknownFormat || !strings.Contains(text, want) || strings.Contains(text, "damaged") {
@@ -157,17 +157,14 @@ func TestUnknownFileFormats(t *testing.T) {
 	}
 }
 
-// TestFileAdvice verifies that the plain snapshot is read where a packed one is refused.
-func TestFileAdvice(t *testing.T) {
+// TestPackedFileAdvice verifies that the plain snapshot is advised and read where a packed one is refused.
+func TestPackedFileAdvice(t *testing.T) {
 	snapshot, deflate := newSnapshot(1, 3000), zip.FileHeader{Method: zip.Deflate}
-	read := func(content []byte) (backupformat.Reason, string) {
+	for i, content := range [][]byte{snapshot, packZip(snapshot, deflate, "db"), packZip(snapshot, deflate, "a", "b")} {
 		f := newFile(content)
 		f.MaxUnpackedBytes = int64(len(snapshot)) - 1
-		if _, err := readFile(f); err != nil {
-			return reasonOf(err), err.Error()
+		if _, err := readFile(f); (err != nil) != (i > 0) || slices.Contains(backupformat.AdviceOf(err), advice.UsePlainSnapshot.Name) != (i > 0) {
+			t.Errorf("file %d: %v", i, err)
 		}
-		return "", ""
 	}
-	advice.Follow(t, "job/TooLarge", "use the plain snapshot").Reached(read(packZip(snapshot, deflate, "db"))).Cured(read(snapshot))
-	advice.Follow(t, "job/UnknownFormat", "snapshot save as it is").Reached(read(packZip(snapshot, deflate, "a", "b"))).Cured(read(snapshot))
 }

@@ -112,6 +112,10 @@ func (o *Observer) observeSendJob(ctx context.Context, req backupRequest, from *
 	src.State, src.PodProblem, src.Failure, src.Advice = job.State, job.PodProblem, job.Failure.Text, job.Advice
 	src.JobOutdated = job.LacksFormerImage || liveJob != nil && resource.IsSendJobOutdated(c, from, liveJob, job.State == state.JobFailed)
 	src.Retryable = backupformat.Reason(job.Failure.Reason).IsOutage() && resource.DrillScheduleName(c) == "" // A drill reports the failure instead.
+	// A corrected Secret replaces the Job, and the cache would hide it for minutes.
+	if job.State == state.JobFailed && from != nil {
+		o.Secrets.Forget(client.ObjectKey{Namespace: c.Namespace, Name: from.Store.SecretName})
+	}
 	r := cmp.Or(job.Result, &backupformat.Result{})
 	src.MayStartEmpty = from != nil && req.requester == client.Object(c) && resource.MayStartEmpty(c)
 	src.StoreEmpty = r.StoreEmpty && src.MayStartEmpty

@@ -125,10 +125,9 @@ func (o *Observer) adviseFailure(ctx context.Context, job *batchv1.Job, failure 
 			advisor.StoreName = max(advisor.StoreName, s.Name) // The order of a list varies.
 		}
 	}
-	if name := backuppod.SecretName(job); name != "" {
-		if secret, _ := o.Secrets.Get(ctx, client.ObjectKey{Namespace: job.Namespace, Name: name}); secret != nil {
-			advisor.Secret = secret.Data
-		}
+	advisor.ReadSecret = func(name string) *corev1.Secret {
+		secret, _ := o.Secrets.Get(ctx, client.ObjectKey{Namespace: job.Namespace, Name: name})
+		return secret
 	}
 	return advisor.Advise(failure.Reason, failure.Advice)
 }

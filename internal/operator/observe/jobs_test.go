@@ -87,7 +87,7 @@ func TestUnschedulableJob(t *testing.T) {
 	for schedulerMessage, want := range map[string]string{
 		`0/3 nodes are available: persistentvolumeclaim "backups" not found. not found`: `it needs the PVC "backups", which does not exist`,
 		"0/3 nodes are available: 3 Insufficient cpu. preemption: 0/3 nodes are available: 3.": "it cannot be scheduled: " +
-			"0/3 nodes are available: 3 Insufficient cpu.",
+			"0/3 nodes are available: 3 Insufficient cpu",
 	} {
 		job := newSaveJob()
 		pod := &corev1.Pod{ObjectMeta: newJobMeta("a", job, "Job"), Status: corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{

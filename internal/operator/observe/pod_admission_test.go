@@ -18,6 +18,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/admission"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
@@ -85,7 +86,7 @@ func TestQuotaRefusesTheJobsPod(t *testing.T) {
 	}
 	got := &backupplan.Job{State: state.JobRunning}
 	err := newTestObserver(nil, event).inferJobState(t.Context(), job, got, jobPodSummary{})
-	if err != nil || got.PodProblem != "exceeded quota: team. Raise the namespace's ResourceQuota" {
+	if err != nil || got.PodProblem != "exceeded quota: team" || got.Advice[0] != advice.RaiseResourceQuota {
 		t.Errorf("the problem is %q: %v", got.PodProblem, err)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -45,6 +46,10 @@ func Observe(ctx context.Context, observer *observe.Observer, store *v1alpha1.Et
 	}
 	if o.ScheduleCheckFailedAt, err = findFailedScheduleCheck(ctx, observer.Cached, client.ObjectKeyFromObject(store)); err != nil {
 		return o, err
+	}
+	// A corrected Secret starts the next check, and the cache would hide it for minutes. An outage of many stores must not cause reads.
+	if ready := meta.FindStatusCondition(store.Status.Conditions, v1alpha1.ConditionReady); ready != nil && backupformat.Reason(ready.Reason).IsPermanent() {
+		observer.Secrets.Forget(client.ObjectKey{Namespace: store.Namespace, Name: store.Spec.SecretName})
 	}
 	var settings *v1alpha1.PodTemplate
 	if user != nil {

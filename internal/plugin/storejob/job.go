@@ -142,12 +142,13 @@ func newFailure(reason backupformat.Reason, text string) error {
 
 // describeFailure returns the cause that the Job has reported and its advice, without a last period.
 func (j *Job) describeFailure(ctx context.Context, r backupformat.Result) string {
-	var secret corev1.Secret
-	if name := backuppod.SecretName(j.Job); name != "" {
-		_ = j.sess.Get(ctx, client.ObjectKey{Namespace: j.Namespace, Name: name}, &secret) // Without the permission, the advice has the usual keys.
-	}
+	advisor := backuppod.Advisor{Job: j.Job, StoreName: j.storeName, ReadSecret: func(name string) *corev1.Secret {
+		secret := &corev1.Secret{}
+		_ = j.sess.Get(ctx, client.ObjectKey{Namespace: j.Namespace, Name: name}, secret) // Without the permission, the advice has the usual keys.
+		return secret
+	}}
 	cause := message.Clause(bounds.SanitizeText(backuppod.WithStoreURL(j.Job, r.Message)))
-	m := message.New(cause, backuppod.Advisor{Job: j.Job, StoreName: j.storeName, Secret: secret.Data}.Advise(r.Reason, r.Advice)...)
+	m := message.New(cause, advisor.Advise(r.Reason, r.Advice)...)
 	return strings.TrimSuffix(m.In(advice.Scope{Namespace: j.Namespace}).String(), ".")
 }
 
