@@ -61,7 +61,9 @@ func (f *clusterFixture) settleStore() string {
 func (f *clusterFixture) runProbe() message.Message {
 	t := f.t
 	t.Helper()
-	f.settleStore()
+	if f.settleStore() != "Checking" {
+		t.Fatalf("no check has started: %+v", f.getStore().Status.Conditions)
+	}
 	job, dir := getAs[batchv1.Job](t, f.probeJobKey()), t.TempDir()
 	if name := backuppod.SecretName(job); name != "" {
 		for key, value := range getAs[corev1.Secret](t, keyIn(job, name)).Data {
@@ -154,7 +156,7 @@ func TestStoreSettingsAdvice(t *testing.T) {
 	}{
 		{cure.Follow(t, advice.SetS3Credentials), bucketURL, s3("wrong", plain.URL)},
 		{cure.Follow(t, advice.SetS3Credentials), bucketURL,
-			data{"AWS_ACCESS_KEY_ID": "right", "AWS_SECRET_ACCESS_KEY": "CANARY", "AWS_SESSION_TOKEN": "wrong", "endpoint": plain.URL}},
+			data{"AWS_ACCESS_KEY_ID": "right", "AWS_SECRET_ACCESS_KEY": "CANARY", "AWS_SESSION_TOKEN": "wrong", "AWS_ENDPOINT_URL": plain.URL}},
 		{cure.Follow(t, advice.SetAzureCredentials), "azblob://container", data{"account-name": "a", "sas-token": "sig=CANARY", "endpoint": plain.URL}},
 		{cure.Follow(t, advice.SetGCSCredentials), "gs://bucket", data{"service-account.json": string(googleKey("wrong")), "endpoint": plain.URL}},
 		{cure.Follow(t, advice.SetStoreEndpoint), bucketURL, data{"access-key-id": "right", "secret-access-key": "CANARY", "AWS_ENDPOINT_URL": "minio"}},
