@@ -122,7 +122,7 @@ func testSupportedDialects(t *testing.T, server storeserver.ClientConfig, endpoi
 		},
 		"documented permissions": {dialect: allowOnly(documentedActions(t)...)},
 		"four permissions": {
-			dialect: allowOnly("s3:ListBucket", "s3:GetObject", "s3:PutObject", "s3:DeleteObject"), wantRefusals: 1, wantWarning: "s3:ListBucketMultipartUploads",
+			dialect: allowOnly("s3:ListBucket", "s3:GetObject", "s3:PutObject", "s3:DeleteObject"), wantRefusals: 1, wantWarning: "cannot abort unfinished uploads",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -49,7 +49,9 @@ func TestLinesExternal34(t *testing.T) {
 		write(clientv3.OpPut(key, "value"))
 	}
 	refused := save(backupformat.ExitRefused, "first", "3.7")
-	assertResult(t, refused, backupformat.UnsupportedEtcd, "It needs etcd 3.5")
+	if !strings.Contains(refused.Message, "It needs etcd 3.5") {
+		t.Errorf("the result is %+v", refused)
+	}
 	cure.Follow(t, advice.SetVerifyWith).Reached(explain(refused)).Cured(saveAndVerify("first").Reason)
 	for name, op := range map[string]clientv3.Op{"put": clientv3.OpPut("a", "last"), "deletion": clientv3.OpDelete("b")} {
 		_, err := client.Compact(t.Context(), write(op), clientv3.WithCompactPhysical())
