@@ -218,7 +218,7 @@ linters:
             - {pkg: github.com/quorate/quorate/api, desc: "the member knows neither operator nor Kubernetes"}
             - {pkg: k8s.io, desc: "the member knows neither operator nor Kubernetes"}
             - {pkg: sigs.k8s.io, desc: "the member knows neither operator nor Kubernetes"}
-        # Its packages from the bottom up: etcdline, volume, boot, clientconn, filter, server, restore, control, and member itself.
+        # Its packages from the bottom up: etcdline, volume, boot, clientconn, filter, dbscan, server, restore, control, and member itself.
         member-etcdline:
           files: ["**/internal/member/etcdline/*.go", "**/internal/member/clientconn/*.go", "!$test"]
           list-mode: lax
@@ -230,6 +230,7 @@ linters:
           files: ["**/internal/member/volume/*.go", "!$test"]
           deny:
             - {pkg: github.com/quorate/quorate/internal/member/boot, desc: "imports point down"}
+            - {pkg: github.com/quorate/quorate/internal/member/dbscan, desc: "imports point down"}
             - {pkg: github.com/quorate/quorate/internal/member/server, desc: "imports point down"}
             - {pkg: github.com/quorate/quorate/internal/member/restore, desc: "imports point down"}
             - {pkg: github.com/quorate/quorate/internal/member/control, desc: "imports point down"}
@@ -249,6 +250,16 @@ linters:
           files: ["**/internal/member/filter/*.go", "!$test"]
           list-mode: lax
           allow: [github.com/quorate/quorate/internal/member/clientconn, github.com/quorate/quorate/internal/member/etcdline]
+          deny:
+            - {pkg: github.com/quorate/quorate/internal/member$, desc: "imports point down"}
+            - {pkg: github.com/quorate/quorate/internal/member/, desc: "imports point down"}
+        member-dbscan:
+          files: ["**/internal/member/dbscan/*.go", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/quorate/quorate/internal/member/etcdline
+            - github.com/quorate/quorate/internal/member/memberapi
+            - github.com/quorate/quorate/internal/member/volume
           deny:
             - {pkg: github.com/quorate/quorate/internal/member$, desc: "imports point down"}
             - {pkg: github.com/quorate/quorate/internal/member/, desc: "imports point down"}

@@ -8,6 +8,7 @@
 //   - volume: the contents and the identity of the volume
 //   - boot: the pure function that decides how to start
 //   - filter: the checks that every request of a client passes
+//   - dbscan: the scans of etcd's database, for hashes, history and usage
 //   - server: the embedded etcd, with its certificates, settings, leadership and maintenance
 //   - restore: restoring a backup, and recovering a cluster from one survivor
 //   - control: the report and the handlers of the operator's requests

@@ -53,7 +53,7 @@ func TestHashKV(t *testing.T) {
 		}
 		revision := max(compacted, 1) + random.Int63n(last-max(compacted, 1)+1)
 		kv := s.Server.KV()
-		got, err := s.HashKV(t.Context(), revision)
+		got, err := s.Scanner.HashKV(t.Context(), revision)
 		must(t, err)
 		want, _, err := kv.HashStorage().HashByRev(revision)
 		must(t, err)
@@ -73,7 +73,7 @@ func TestHashKVWithoutKeys(t *testing.T) {
 	must(t, err)
 	_, err = client.Compact(t.Context(), last.Header.Revision, clientv3.WithCompactPhysical())
 	must(t, err)
-	_, err = p.member.View().Server.HashKV(t.Context(), last.Header.Revision)
+	_, err = p.member.View().Server.Scanner.HashKV(t.Context(), last.Header.Revision)
 	must(t, err)
 }
 
@@ -152,7 +152,7 @@ func TestHashKVEnds(t *testing.T) {
 	s, done := p.member.View().Server, make(chan struct{})
 	go func() {
 		for {
-			if _, err := s.HashKV(context.Background(), s.Server.KV().Rev()-int64(rand.Intn(100))); err != nil {
+			if _, err := s.Scanner.HashKV(context.Background(), s.Server.KV().Rev()-int64(rand.Intn(100))); err != nil {
 				close(done)
 				return
 			}

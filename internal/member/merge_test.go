@@ -204,7 +204,7 @@ func describeData(t *testing.T, p *pod) string {
 	}
 	s := p.member.View().Server
 	mustCall(t)(s.Server.AuthStore().CheckPassword("app", "secret")) // It fails unless authentication is on.
-	hash, err := s.HashKV(ctx, all.Header.Revision)
+	hash, err := s.Scanner.HashKV(ctx, all.Header.Revision)
 	must(t, err)
 	fmt.Fprintf(text, "auth revision %d, %+v\n", s.Server.AuthStore().Revision(), hash)
 	return text.String()

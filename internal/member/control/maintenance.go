@@ -35,7 +35,7 @@ func (h *Handler) startComparison(req memberapi.CompareRequest) (followUp func()
 	if r := checkRunningMember(v, req.ClusterID, req.MemberID); r != nil {
 		return nil, r
 	}
-	v.Server.Compare(req.Round, req.Revision, h.Log)
+	v.Server.Scanner.Compare(req.Round, req.Revision, h.Log)
 	return nil, nil
 }
 

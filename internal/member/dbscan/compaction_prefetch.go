@@ -1,4 +1,4 @@
-package server
+package dbscan
 
 import (
 	"bytes"
@@ -22,18 +22,18 @@ const (
 
 // compactionPrefetcher is not safe for concurrent use.
 type compactionPrefetcher struct {
-	server *Server
-	faults int64  // majorFaults at the previous call
-	end    []byte // the revision key of the last compaction that was prefetched
+	scanner *Scanner
+	faults  int64  // majorFaults at the previous call
+	end     []byte // the revision key of the last compaction that was prefetched
 }
 
 // prefetchIfCold reads ahead of a compaction that waits for the disk. It does so once per compaction, because a
 // file that is larger than the memory stays cold.
 func (p *compactionPrefetcher) prefetchIfCold() {
-	s, faults := p.server, majorFaults()
+	s, faults := p.scanner, majorFaults()
 	isCold := faults-p.faults >= coldFaultsPerInterval
 	p.faults = faults
-	if !isCold || !s.HasJoined() || s.Self() == nil { // Before the join, etcd may replace the database without locking.
+	if !isCold || !s.hasJoined() { // Before the join, etcd may replace the database without locking.
 		return
 	}
 	var end []byte

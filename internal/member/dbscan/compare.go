@@ -1,4 +1,4 @@
-package server
+package dbscan
 
 import (
 	"context"
@@ -16,6 +16,9 @@ import (
 
 // comparisonTimeout limits the hashing of all keys. The planner mentions this value in a message.
 const comparisonTimeout = 2 * time.Hour
+
+// saveGrace is how long a stop waits for the hashes to be written.
+const saveGrace = 500 * time.Millisecond
 
 // hashHistory holds the hashes of the member's keys. It is persisted on the volume, so that a restart neither loses
 // the evidence that this member matched its peers nor delays the next comparison.
@@ -43,8 +46,12 @@ func (hh *hashHistory) load(layout volume.Layout, cluster etcd.ClusterID, member
 	hh.layout, hh.log, hh.state, hh.dirty = layout, log, state, !found
 }
 
-// report stores new compaction hashes, which etcd keeps only in memory. It returns the compaction hashes followed by
-// the requested hashes, and the comparison status.
+// ReportHashes stores new compaction hashes, which etcd keeps only in memory. It returns the compaction hashes followed by
+// the requested hashes, and the comparison status. database is the backend from which revision and compactions were read.
+func (s *Scanner) ReportHashes(database any, revision int64, compactions []memberapi.KeysHash) ([]memberapi.KeysHash, *memberapi.ComparisonStatus) {
+	return s.hashes.report(database, revision, compactions)
+}
+
 func (hh *hashHistory) report(database any, revision int64, compactions []memberapi.KeysHash) ([]memberapi.KeysHash, *memberapi.ComparisonStatus) {
 	hh.mu.Lock()
 	defer hh.mu.Unlock()
@@ -129,29 +136,32 @@ func (hh *hashHistory) saveAsync() {
 	}()
 }
 
-// close prevents further writes, and waits up to closeGrace for a write in progress.
+// close prevents further writes, and waits up to saveGrace for a write in progress.
 func (hh *hashHistory) close() {
 	hh.mu.Lock()
 	hh.closed = true
 	written := hh.writeDone
 	hh.mu.Unlock()
 	if written != nil {
-		waitAtMost(written, closeGrace)
+		select {
+		case <-written:
+		case <-time.After(saveGrace):
+		}
 	}
 }
 
 // Compare hashes all keys at a revision, unless that round has already started. It runs in the background, so probes
 // and reports continue.
-func (s *Server) Compare(round, revision int64, log *zap.Logger) {
+func (s *Scanner) Compare(round, revision int64, log *zap.Logger) {
 	if !s.hashes.tryStartRound(round) {
 		return
 	}
 	go func() {
 		ctx, cancel := context.WithTimeout(context.Background(), comparisonTimeout)
 		defer cancel()
-		startTime, database := time.Now(), s.Server.Backend()
+		startTime, database := time.Now(), s.etcd.Backend()
 		h, err := s.HashKV(ctx, revision)
-		if err == nil && s.Server.Backend() != database {
+		if err == nil && s.etcd.Backend() != database {
 			err = errCompacting
 		}
 		log.Info("hashed all keys", zap.Int64("revision", revision), zap.Uint32("hash", h.Hash), zap.Duration("took", time.Since(startTime)), zap.Error(err))

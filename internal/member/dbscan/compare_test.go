@@ -1,4 +1,4 @@
-package server
+package dbscan
 
 import (
 	"os"
@@ -37,7 +37,7 @@ func TestDailyComparisonInSpiteOfRestarts(t *testing.T) {
 				time.Sleep(time.Hour)
 			}
 			c.close()
-			c.finishRound(memberapi.KeysHash{}, errClosing)
+			c.finishRound(memberapi.KeysHash{}, ErrClosing)
 			synctest.Wait()
 			time.Sleep(2 * time.Hour)
 		}
@@ -51,7 +51,7 @@ func TestDailyComparisonInSpiteOfRestarts(t *testing.T) {
 // back neither from etcd's memory nor after a restart.
 func TestForgetsFormerDatabase(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, testForgetsFormerDatabase) // The fake clock stands still during a write, so a slow disk cannot exceed closeGrace.
+	synctest.Test(t, testForgetsFormerDatabase) // The fake clock stands still during a write, so a slow disk cannot exceed saveGrace.
 }
 
 func testForgetsFormerDatabase(t *testing.T) {

@@ -1,4 +1,4 @@
-package server
+package dbscan
 
 import (
 	"context"
@@ -9,18 +9,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"go.etcd.io/etcd/api/v3/etcdserverpb"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/status"
-
 	"github.com/quorate/quorate/internal/lib/records"
-	"github.com/quorate/quorate/internal/member/etcdline"
-	"github.com/quorate/quorate/internal/member/filter"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // etcd computes HashKV, its hash of all keys, under a lock that blocks every write on the member. The code in this
-// file computes the same hash in small chunks and uses it to answer HashKV requests, so that they do not stall other
+// file computes the same hash in small chunks. The member answers HashKV requests with it, so that they do not stall other
 // clients. The result is never cached, because a byte on disk can change without a write.
 
 // hashState serializes hash computations, and keeps etcd from closing the database while a chunk is read.
@@ -45,50 +39,18 @@ func (h *hashState) close() {
 	h.closed = true
 }
 
-var (
-	errClosing    = errors.New("the database is being closed")
-	errCompacting = errors.New("the history is being compacted")
-)
-
-// serveHashKV answers a HashKV request with the chunked hash instead of etcd's implementation. The request filter admits only root.
-func (s *Server) serveHashKV(ctx context.Context, request *etcdserverpb.HashKVRequest, etcdHandler grpc.UnaryHandler) (any, error) {
-	revision := request.Revision
-	if revision == 0 {
-		revision = s.Server.KV().Rev()
-	}
-	h, err := s.HashKV(ctx, revision)
-	switch {
-	case ctx.Err() != nil:
-		return nil, status.FromContextError(ctx.Err()).Err()
-	case errors.Is(err, errClosing):
-		return nil, filter.ErrStopping
-	case err != nil:
-		return etcdHandler(ctx, request) // etcd returns its own error, or computes the hash
-	}
-	return s.newHashKVResponse(h), nil
-}
-
-func (s *Server) newHashKVResponse(h memberapi.KeysHash) *etcdserverpb.HashKVResponse {
-	response := &etcdserverpb.HashKVResponse{
-		Header: &etcdserverpb.ResponseHeader{
-			ClusterId: uint64(s.Server.Cluster().ID()), MemberId: uint64(s.ID()), Revision: s.Server.KV().Rev(), RaftTerm: s.Server.Term(),
-		},
-		Hash: h.Hash, CompactRevision: h.CompactRevision,
-	}
-	etcdline.SetHashRevision(response, h.Revision)
-	return response
-}
+var errCompacting = errors.New("the history is being compacted")
 
 // HashKV returns the hash of all keys up to a revision. It returns an error if the revision is not in the history, or
 // if compactions interrupt five attempts.
-func (s *Server) HashKV(ctx context.Context, revision int64) (memberapi.KeysHash, error) {
+func (s *Scanner) HashKV(ctx context.Context, revision int64) (memberapi.KeysHash, error) {
 	s.hashing.recent.Add(1)
 	defer time.AfterFunc(hashGrace, func() { s.hashing.recent.Add(-1) })
 	s.hashing.runMu.Lock()
 	defer s.hashing.runMu.Unlock()
-	defer s.enableReadAhead()()
+	defer s.EnableReadAhead()()
 	s.hashing.preloadThreshold = majorFaults() + maxColdPages
-	kv := s.Server.KV()
+	kv := s.etcd.KV()
 	for range 5 {
 		compacted := kv.FirstRev()
 		if revision < compacted || revision > kv.Rev() {
@@ -113,7 +75,7 @@ func (s *Server) HashKV(ctx context.Context, revision int64) (memberapi.KeysHash
 
 // hashAt computes the same hash as etcd. It covers all records, except those up to the last compaction that a
 // compaction at revision would drop.
-func (s *Server) hashAt(ctx context.Context, revision, compacted int64) (uint32, error) {
+func (s *Scanner) hashAt(ctx context.Context, revision, compacted int64) (uint32, error) {
 	if compacted > 0 && !s.hasCompacted(compacted) {
 		return 0, errCompacting
 	}
@@ -131,21 +93,21 @@ func (s *Server) hashAt(ctx context.Context, revision, compacted int64) (uint32,
 
 // hashRecords hashes all records, except tombstones and dropped records up to the compacted revision. anyKept reports
 // whether it hashed any record up to that revision.
-func (s *Server) hashRecords(ctx context.Context, revision, compacted int64, isDropped func(records.Record) bool) (_ uint32, anyKept bool, _ error) {
+func (s *Scanner) hashRecords(ctx context.Context, revision, compacted int64, isDropped func(records.Record) bool) (_ uint32, anyKept bool, _ error) {
 	sum := crc32.New(crc32.MakeTable(crc32.Castagnoli))
 	_, _ = sum.Write([]byte("key"))
 	hash := func(r records.Record) {
 		_, _ = sum.Write(r.Key)
 		_, _ = sum.Write(r.Value)
 	}
-	err := s.walkRecords(ctx, 0, min(compacted, revision), s.preloadIfCold, func(r records.Record) {
+	err := s.walkChunks(ctx, 0, min(compacted, revision), s.preloadIfCold, func(r records.Record) {
 		if !isDropped(r) && !r.IsTombstone() { // isDropped must be called for every record, in order
 			anyKept = true
 			hash(r)
 		}
 	})
 	if err == nil {
-		err = s.walkRecords(ctx, max(compacted+1, 0), revision, s.preloadIfCold, hash)
+		err = s.walkChunks(ctx, max(compacted+1, 0), revision, s.preloadIfCold, hash)
 	}
 	return sum.Sum32(), anyKept, err
 }

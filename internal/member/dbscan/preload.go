@@ -1,4 +1,4 @@
-package server
+package dbscan
 
 import (
 	"context"
@@ -40,22 +40,22 @@ func majorFaults() int64 {
 }
 
 // preloadIfCold preloads at most once per hash, because a file that is larger than the memory stays cold.
-func (s *Server) preloadIfCold(ctx context.Context) {
+func (s *Scanner) preloadIfCold(ctx context.Context) {
 	if s.hashing.preloadThreshold != 0 && majorFaults() >= s.hashing.preloadThreshold {
 		s.hashing.preloadThreshold = 0
-		s.preload(ctx)
+		s.Preload(ctx)
 	}
 }
 
-// preload reads the database file sequentially, so that a scan finds the records in the page cache. etcd disables
+// Preload reads the database file sequentially, so that a scan finds the records in the page cache. etcd disables
 // the kernel's read-ahead, so each uncached page would be a separate disk request. The preload is only an optimization
 // and ignores errors.
-func (s *Server) preload(ctx context.Context) {
+func (s *Scanner) Preload(ctx context.Context) {
 	var size, used int64
-	if err := s.withBackend(func(db etcdline.Backend) { size, used = db.Size(), db.SizeInUse() }); err != nil || used*sequentialSpeedup < size {
+	if err := s.WithBackend(func(db etcdline.Backend) { size, used = db.Size(), db.SizeInUse() }); err != nil || used*sequentialSpeedup < size {
 		return
 	}
-	file, err := os.Open(s.Server.Cfg.BackendPath())
+	file, err := os.Open(s.etcd.Cfg.BackendPath())
 	if err != nil {
 		return
 	}

@@ -1,4 +1,4 @@
-package server
+package dbscan
 
 import (
 	"fmt"
@@ -15,22 +15,22 @@ type readAhead struct {
 	scans int
 }
 
-// enableReadAhead turns on the kernel's read-ahead for the database until the last caller has released it. bbolt turns it
+// EnableReadAhead turns on the kernel's read-ahead for the database until the last caller has released it. bbolt turns it
 // off, so a scan of 8 GiB outside the page cache would be two million disk requests. Unlike a preload, read-ahead also
 // helps if the file does not fit in memory. It helps little if the pages are in random order.
-func (s *Server) enableReadAhead() (release func()) {
+func (s *Scanner) EnableReadAhead() (release func()) {
 	s.countScans(1)
 	return func() { s.countScans(-1) }
 }
 
-func (s *Server) countScans(delta int) {
+func (s *Scanner) countScans(delta int) {
 	s.readAhead.mu.Lock()
 	defer s.readAhead.mu.Unlock()
 	advice := syscall.MADV_RANDOM
 	if s.readAhead.scans += delta; s.readAhead.scans > 0 {
 		advice = syscall.MADV_NORMAL
 	}
-	adviseMappings(s.Server.Cfg.BackendPath(), advice)
+	adviseMappings(s.etcd.Cfg.BackendPath(), advice)
 }
 
 // adviseMappings calls madvise for each memory mapping of a file, because etcd does not expose the address. etcd may unmap

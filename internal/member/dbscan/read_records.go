@@ -1,4 +1,4 @@
-package server
+package dbscan
 
 import (
 	"bytes"
@@ -22,8 +22,14 @@ const (
 	lookAheadRecords = 32
 )
 
-// walkRecords visits the records of the revisions from first to last, inclusive, in chunks. beforeChunk may be nil.
-func (s *Server) walkRecords(ctx context.Context, first, last int64, beforeChunk func(context.Context), visit func(records.Record)) error {
+// WalkRecords visits the records of the revisions from first to last, inclusive. It blocks writes while it visits a chunk, and
+// pauses between chunks.
+func (s *Scanner) WalkRecords(ctx context.Context, first, last int64, visit func(records.Record)) error {
+	return s.walkChunks(ctx, first, last, nil, visit)
+}
+
+// walkChunks is WalkRecords with a function that runs before each chunk, or nil.
+func (s *Scanner) walkChunks(ctx context.Context, first, last int64, beforeChunk func(context.Context), visit func(records.Record)) error {
 	var limiter throttle
 	end := records.RevisionKey(last + 1)
 	for from := records.RevisionKey(first); bytes.Compare(from, end) < 0; {
@@ -35,7 +41,7 @@ func (s *Server) walkRecords(ctx context.Context, first, last int64, beforeChunk
 		if err != nil {
 			return err
 		}
-		if err := s.readChunk(from, next, visit); err != nil {
+		if err := s.ReadChunk(from, next, visit); err != nil {
 			return err
 		}
 		from = next
@@ -46,8 +52,8 @@ func (s *Server) walkRecords(ctx context.Context, first, last int64, beforeChunk
 	return nil
 }
 
-// VisitRecords implements filter.Member.
-func (s *Server) VisitRecords(first, last int64, visit func(records.Record) bool) error {
+// VisitRecords visits the records of the revisions from first to last, inclusive, until visit returns false. It blocks no write.
+func (s *Scanner) VisitRecords(first, last int64, visit func(records.Record) bool) error {
 	return s.readConcurrently(func(tx etcdline.ReadTx) {
 		for from, end := records.RevisionKey(first), records.RevisionKey(last+1); bytes.Compare(from, end) < 0; {
 			next := findChunkEnd(tx, from, findBufferStart(tx, from, end))
@@ -63,15 +69,15 @@ func (s *Server) VisitRecords(first, last int64, visit func(records.Record) bool
 }
 
 // prefetchChunk finds the end of a chunk and loads its records into memory. It uses a concurrent transaction, which
-// blocks no writer but may be stale, so readChunk reads the records again.
-func (s *Server) prefetchChunk(from, end []byte) (next []byte, err error) {
+// blocks no writer but may be stale, so ReadChunk reads the records again.
+func (s *Scanner) prefetchChunk(from, end []byte) (next []byte, err error) {
 	err = s.readConcurrently(func(tx etcdline.ReadTx) { next = findChunkEnd(tx, from, findBufferStart(tx, from, end)) })
 	return next, err
 }
 
 // readConcurrently calls read with a transaction that blocks no writer.
-func (s *Server) readConcurrently(read func(etcdline.ReadTx)) error {
-	return s.withBackend(func(db etcdline.Backend) {
+func (s *Scanner) readConcurrently(read func(etcdline.ReadTx)) error {
+	return s.WithBackend(func(db etcdline.Backend) {
 		tx := db.ConcurrentReadTx()
 		tx.RLock()
 		defer tx.RUnlock()
@@ -111,9 +117,9 @@ func findBufferStart(tx etcdline.ReadTx, from, end []byte) []byte {
 	return latest[0]
 }
 
-// readChunk visits the records in [from, end). It blocks writes while it runs.
-func (s *Server) readChunk(from, end []byte, visit func(records.Record)) error {
-	return s.withBackend(func(db etcdline.Backend) {
+// ReadChunk visits the records in [from, end). It blocks writes while it runs.
+func (s *Scanner) ReadChunk(from, end []byte, visit func(records.Record)) error {
+	return s.WithBackend(func(db etcdline.Backend) {
 		tx := db.ReadTx()
 		tx.RLock()
 		defer tx.RUnlock()
@@ -125,8 +131,8 @@ func (s *Server) readChunk(from, end []byte, visit func(records.Record)) error {
 }
 
 // hasCompacted reports whether the compaction at revision is complete.
-func (s *Server) hasCompacted(revision int64) (done bool) {
-	err := s.withBackend(func(db etcdline.Backend) {
+func (s *Scanner) hasCompacted(revision int64) (done bool) {
+	err := s.WithBackend(func(db etcdline.Backend) {
 		db.ForceCommit() // etcd marks a compaction as finished shortly before its last deletions are committed
 		tx := db.ReadTx()
 		tx.RLock()
@@ -140,17 +146,17 @@ func (s *Server) hasCompacted(revision int64) (done bool) {
 // pageCheckFrame is the function in which bbolt panics on an invalid page, as the stack traces of all release lines name it.
 var pageCheckFrame = regexp.MustCompile(`(?i)\(\*page\)\.fastCheck\(`)
 
-// withBackend calls read while the database cannot be closed. It returns errClosing if etcd is stopping.
-func (s *Server) withBackend(read func(etcdline.Backend)) (err error) {
+// WithBackend calls read while the database cannot be closed. It returns ErrClosing if etcd is stopping.
+func (s *Scanner) WithBackend(read func(etcdline.Backend)) (err error) {
 	s.hashing.closeMu.RLock()
 	defer s.hashing.closeMu.RUnlock()
 	select {
-	case <-s.Server.StoppingNotify():
-		return errClosing
+	case <-s.etcd.StoppingNotify():
+		return ErrClosing
 	default:
 	}
 	if s.hashing.closed {
-		return errClosing
+		return ErrClosing
 	}
 	defer func() {
 		cause := recover()
@@ -158,10 +164,10 @@ func (s *Server) withBackend(read func(etcdline.Backend)) (err error) {
 			return
 		}
 		if pageCheckFrame.Match(debug.Stack()) { // etcd would crash on this page too; the next start checks the database
-			s.Server.Logger().Fatal("a page of the database is invalid", zap.Error(fmt.Errorf("%v", cause)))
+			s.etcd.Logger().Fatal("a page of the database is invalid", zap.Error(fmt.Errorf("%v", cause)))
 		}
-		err = errClosing // etcd has stopped by itself, and read dereferenced a nil pointer
+		err = ErrClosing // etcd has stopped by itself, and read dereferenced a nil pointer
 	}()
-	read(s.Server.Backend())
+	read(s.etcd.Backend())
 	return nil
 }

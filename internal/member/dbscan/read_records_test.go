@@ -1,4 +1,4 @@
-package server
+package dbscan
 
 import (
 	"fmt"
@@ -18,8 +18,8 @@ import (
 // values. The small values at the end are still in etcd's in-memory buffer.
 func TestWritesWaitForSmallChunks(t *testing.T) {
 	t.Parallel()
-	s := startSingleMember(t)
-	c := v3client.New(s.Server)
+	s := startScanner(t)
+	c := v3client.New(s.etcd)
 	value := strings.Repeat("v", 1<<20)
 	for i := range 40 {
 		_, err := c.Put(t.Context(), fmt.Sprint("large-", i), value)
@@ -38,7 +38,7 @@ func TestWritesWaitForSmallChunks(t *testing.T) {
 	stop := simulateWrites(t, s, &writes)
 	defer stop()
 	count, size, maxSize, lastWrite := 0, 0, 0, int64(-1)
-	must(t, s.walkRecords(t.Context(), 0, s.Server.KV().Rev(), nil, func(r records.Record) {
+	must(t, s.WalkRecords(t.Context(), 0, s.etcd.KV().Rev(), func(r records.Record) {
 		for s.hashing.closeMu.TryRLock() { // spin until the writer is waiting; a busy machine may not have scheduled it yet
 			s.hashing.closeMu.RUnlock()
 			runtime.Gosched()
@@ -55,9 +55,9 @@ func TestWritesWaitForSmallChunks(t *testing.T) {
 	if maxSize > 10<<20 {
 		t.Errorf("a write has waited for %d MiB", maxSize>>20)
 	}
-	want, _, err := s.Server.KV().HashStorage().HashByRev(s.Server.KV().Rev())
+	want, _, err := s.etcd.KV().HashStorage().HashByRev(s.etcd.KV().Rev())
 	must(t, err)
-	got, err := s.HashKV(t.Context(), s.Server.KV().Rev())
+	got, err := s.HashKV(t.Context(), s.etcd.KV().Rev())
 	must(t, err)
 	if got.Hash != want.Hash {
 		t.Errorf("the hash is %x, and etcd's %x", got.Hash, want.Hash)
@@ -65,9 +65,9 @@ func TestWritesWaitForSmallChunks(t *testing.T) {
 }
 
 // simulateWrites repeatedly acquires the lock that every write needs, and counts the acquisitions.
-func simulateWrites(t *testing.T, s *Server, writes *atomic.Int64) (stop func()) {
+func simulateWrites(t *testing.T, s *Scanner, writes *atomic.Int64) (stop func()) {
 	t.Helper()
-	lock, ok := s.Server.Backend().ReadTx().(sync.Locker)
+	lock, ok := s.etcd.Backend().ReadTx().(sync.Locker)
 	if !ok {
 		t.Fatal("etcd's lock for writes is somewhere else")
 	}

@@ -1,4 +1,4 @@
-package server
+package dbscan
 
 import (
 	"cmp"
@@ -15,7 +15,7 @@ const defaultMaxKeys = 1 << 20
 // findRewrittenKeys returns a predicate that reports whether a record's key was written after the last compaction. The
 // predicate must be called for every record up to the compaction, in order. The second result reports whether any key
 // written after the compaction still exists.
-func (s *Server) findRewrittenKeys(ctx context.Context, compacted, revision int64) (func(records.Record) bool, bool, error) {
+func (s *Scanner) findRewrittenKeys(ctx context.Context, compacted, revision int64) (func(records.Record) bool, bool, error) {
 	if compacted <= 0 {
 		return func(records.Record) bool { return false }, false, nil
 	}
@@ -31,7 +31,7 @@ func (s *Server) findRewrittenKeys(ctx context.Context, compacted, revision int6
 
 // scanPartitions holds the keys of one partition in memory at a time. If a partition has more than defaultMaxKeys keys,
 // isRewritten is nil and count is the total number of records.
-func (s *Server) scanPartitions(
+func (s *Scanner) scanPartitions(
 	ctx context.Context, compacted, revision int64, parts, maxKeys int,
 ) (isRewritten func(records.Record) bool, anyLive bool, count int, _ error) {
 	var marked bitSet
@@ -39,7 +39,7 @@ func (s *Server) scanPartitions(
 	for part := range parts {
 		partition := keyPartition{seed, uint64(parts), uint64(part), map[uint64]bool{}}
 		count = 0
-		err := s.walkRecords(ctx, compacted+1, revision, s.preloadIfCold, func(r records.Record) {
+		err := s.walkChunks(ctx, compacted+1, revision, s.preloadIfCold, func(r records.Record) {
 			count++
 			if hash, inPartition := partition.hashKey(r); inPartition && len(partition.deleted) <= maxKeys {
 				partition.deleted[hash] = r.IsTombstone()
@@ -53,7 +53,7 @@ func (s *Server) scanPartitions(
 			return partition.has, anyLive, count, nil
 		}
 		index := 0
-		err = s.walkRecords(ctx, 0, min(compacted, revision), s.preloadIfCold, func(r records.Record) {
+		err = s.walkChunks(ctx, 0, min(compacted, revision), s.preloadIfCold, func(r records.Record) {
 			if partition.has(r) {
 				marked.set(index)
 			}

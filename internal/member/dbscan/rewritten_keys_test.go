@@ -1,4 +1,4 @@
-package server
+package dbscan
 
 import (
 	"fmt"
@@ -12,8 +12,8 @@ import (
 // memory at once. Otherwise such a cluster could never be compared.
 func TestHashOfManyKeys(t *testing.T) {
 	t.Parallel()
-	s := startSingleMember(t)
-	c := v3client.New(s.Server)
+	s := startScanner(t)
+	c := v3client.New(s.etcd)
 	for round := range 3 {
 		for i := range 40 {
 			_, err := c.Put(t.Context(), fmt.Sprint("key-", (i*(round+3))%60), fmt.Sprint(round))
@@ -26,8 +26,8 @@ func TestHashOfManyKeys(t *testing.T) {
 			must(t, err)
 		}
 	}
-	revision := s.Server.KV().Rev()
-	want, _, err := s.Server.KV().HashStorage().HashByRev(revision)
+	revision := s.etcd.KV().Rev()
+	want, _, err := s.etcd.KV().HashStorage().HashByRev(revision)
 	must(t, err)
 	for _, maxKeys := range []int{0, 30, 7, 1} {
 		s.hashing.maxKeys = maxKeys

@@ -1,4 +1,4 @@
-package server
+package dbscan
 
 import (
 	"cmp"
@@ -32,15 +32,16 @@ type usageMonitor struct {
 	bytesPerSecond int64
 }
 
-func (s *Server) quota() int64 { return cmp.Or(s.Server.Cfg.QuotaBackendBytes, etcdline.DefaultQuota) }
+// usageFacts describes the database at the start of a measurement.
+type usageFacts struct{ size, inUse, compacted, revision int64 }
 
 // isWorthMeasuring reports whether a database is at least half as large as one whose history needs a compaction.
-func (s *Server) isWorthMeasuring(size int64) bool {
-	return size >= min(s.quota()/4, debug.SetMemoryLimit(-1)/16)
+func (s *Scanner) isWorthMeasuring(size int64) bool {
+	return size >= min(etcdline.Quota(s.etcd)/4, debug.SetMemoryLimit(-1)/16)
 }
 
-// reportUsage returns the latest measurement of a database of the given size, without reading it.
-func (s *Server) reportUsage(size int64) *memberapi.Usage {
+// ReportUsage returns the latest measurement of a database of the given size, without reading it.
+func (s *Scanner) ReportUsage(size int64) *memberapi.Usage {
 	if !s.isWorthMeasuring(size) {
 		return nil
 	}
@@ -53,12 +54,12 @@ func (s *Server) reportUsage(size int64) *memberapi.Usage {
 }
 
 // measureUsage brings the measurement up to date. The previous one stays while a compaction is in progress.
-func (s *Server) measureUsage() {
-	if !s.HasJoined() || s.Self() == nil { // etcd may replace the database without locking
+func (s *Scanner) measureUsage() {
+	if !s.hasJoined() { // etcd may replace the database without locking
 		return
 	}
-	var facts databaseFacts
-	err := s.withBackend(func(db etcdline.Backend) {
+	var facts usageFacts
+	err := s.WithBackend(func(db etcdline.Backend) {
 		if facts.size, facts.inUse = db.Size(), db.SizeInUse(); s.isWorthMeasuring(facts.size) {
 			facts.compacted, facts.revision = historyDatabase{s}.Bounds()
 		}
@@ -77,17 +78,20 @@ func (s *Server) measureUsage() {
 	}
 	if err := s.countNewRecords(facts); err != nil {
 		m.counter = nil
-		s.sleep(context.Background(), usageRetryDelay)
+		select {
+		case <-time.After(usageRetryDelay):
+		case <-s.etcd.StoppingNotify():
+		}
 	}
 }
 
-func (s *Server) countNewRecords(facts databaseFacts) error {
+func (s *Scanner) countNewRecords(facts usageFacts) error {
 	m := &s.usage
 	counted, bytesBefore := m.counter.usage.Revision, m.counter.totalBytes()
 	if counted == 0 {
-		defer s.enableReadAhead()()
+		defer s.EnableReadAhead()()
 	}
-	if err := s.walkRecords(context.Background(), counted+1, facts.revision, nil, m.counter.add); err != nil {
+	if err := s.WalkRecords(context.Background(), counted+1, facts.revision, m.counter.add); err != nil {
 		return err
 	}
 	m.counter.advanceTo(facts.revision)

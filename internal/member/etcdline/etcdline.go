@@ -1,6 +1,7 @@
 package etcdline
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -89,6 +90,9 @@ func SaveInitialEntries(w *WALFile, confChanges [][]byte) error {
 	}
 	return w.Save(toRaftHardState(HardState{Term: firstTerm, Commit: uint64(len(entries))}), entries)
 }
+
+// Quota returns the size limit of the database in bytes.
+func Quota(s *etcdserver.EtcdServer) int64 { return cmp.Or(s.Cfg.QuotaBackendBytes, DefaultQuota) }
 
 // CountKeys counts the keys at a revision.
 func CountKeys(ctx context.Context, e *embed.Etcd, revision int64) (int, error) {

@@ -93,7 +93,10 @@ func (p *clientPort) serve(s *Server) {
 		case p.ctx.Err() != nil:
 			return
 		case errors.As(err, &temporary) && temporary.Temporary():
-			_ = sleepContext(p.ctx, acceptRetryDelay)
+			select {
+			case <-time.After(acceptRetryDelay):
+			case <-p.ctx.Done():
+			}
 		default:
 			p.failed <- fmt.Errorf("accept clients: %w", err)
 			return

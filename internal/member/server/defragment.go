@@ -64,11 +64,11 @@ const maxDefragmentPreload = 3 * time.Minute
 func (d *Defragmenter) run(s *Server, log *zap.Logger) {
 	ctx, cancel := context.WithTimeout(context.Background(), maxDefragmentPreload)
 	defer cancel()
-	s.preload(ctx) // etcd blocks all requests while it reads the database
-	defer s.enableReadAhead()()
+	s.Scanner.Preload(ctx) // etcd blocks all requests while it reads the database
+	defer s.Scanner.EnableReadAhead()()
 	err := s.Clients.snapshotReads.waitUntilIdle(s.Stopped)
 	if err == nil {
-		err = s.withBackend(func(etcdline.Backend) {}) // fails if etcd has stopped in the meantime
+		err = s.Scanner.WithBackend(func(etcdline.Backend) {}) // fails if etcd has stopped in the meantime
 	}
 	db, compacted := s.Server.Backend(), s.readFacts().compacted
 	sizeBefore, startTime := db.Size(), time.Now()

@@ -63,7 +63,7 @@ func (s *Server) takeMark(ctx context.Context, req memberapi.RecordsRequest) (b 
 			return b, err
 		}
 	}
-	err = s.withBackend(func(etcdline.Backend) { b.Mark.Revision = s.Server.KV().Rev() })
+	err = s.Scanner.WithBackend(func(etcdline.Backend) { b.Mark.Revision = s.Server.KV().Rev() })
 	b.Mark.UnixMilli = time.Now().UnixMilli()
 	return b, err
 }
@@ -73,7 +73,7 @@ func (s *Server) fillBatch(ctx context.Context, b *records.Batch, maxBytes int) 
 	walk, stop := context.WithCancel(ctx)
 	defer stop()
 	isFull, lastOffset := false, 0
-	err := s.walkRecords(walk, b.After+1, b.Mark.Revision, nil, func(r records.Record) {
+	err := s.Scanner.WalkRecords(walk, b.After+1, b.Mark.Revision, func(r records.Record) {
 		isNext := r.Revision() != b.Last
 		if isFull = isFull || len(b.Records) > maxBytes || isNext && len(b.Records) >= batchBytes; isFull {
 			stop()
@@ -109,11 +109,11 @@ func (s *Server) checkContinues(after int64, checksum string) error {
 	if checksum != "" {
 		first := records.RevisionKey(after)
 		end := append(bytes.Clone(first), 0xff) // includes the suffix of a tombstone
-		if err := s.readChunk(first, end, func(r records.Record) { differs = r.Checksum() != checksum }); err != nil {
+		if err := s.Scanner.ReadChunk(first, end, func(r records.Record) { differs = r.Checksum() != checksum }); err != nil {
 			return err
 		}
 	}
-	switch err := s.withBackend(func(etcdline.Backend) { compacted = s.Server.KV().FirstRev() }); {
+	switch err := s.Scanner.WithBackend(func(etcdline.Backend) { compacted = s.Server.KV().FirstRev() }); {
 	case err != nil:
 		return err
 	case compacted > after:
@@ -134,7 +134,7 @@ func (s *Server) readLeases(b records.Batch) (leases records.Rows, _ error) {
 	}
 	slices.Sort(ids)
 	for chunk := range slices.Chunk(slices.Compact(ids), leasesPerRead) {
-		if err := s.withBackend(func(db etcdline.Backend) {
+		if err := s.Scanner.WithBackend(func(db etcdline.Backend) {
 			tx := db.ReadTx()
 			tx.RLock()
 			defer tx.RUnlock()
@@ -153,7 +153,7 @@ func (s *Server) readLeases(b records.Batch) (leases records.Rows, _ error) {
 // readChangedAuth returns the rows of records.AuthBuckets, or none if they have the known checksum.
 func (s *Server) readChangedAuth(ctx context.Context, known string) (auth [3]records.Rows, err error) {
 	for isConsistent := false; !isConsistent && err == nil; err = cmp.Or(err, ctx.Err()) {
-		err = s.withBackend(func(db etcdline.Backend) {
+		err = s.Scanner.WithBackend(func(db etcdline.Backend) {
 			version := readBuckets(db, etcdline.AuthBucket)[0]
 			if isConsistent = records.AuthChecksum(version) == known; isConsistent {
 				return

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/records"
 	"github.com/quorate/quorate/internal/member/clientconn"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
@@ -61,6 +62,11 @@ func (s *Server) FindFullLog() (etcd.MemberName, bool) {
 		return s.config.Name, true
 	}
 	return s.peers.find(leaderLogFull)
+}
+
+// VisitRecords implements filter.Member.
+func (s *Server) VisitRecords(first, last int64, visit func(records.Record) bool) error {
+	return s.Scanner.VisitRecords(first, last, visit)
 }
 
 // RecordLargeWrite implements filter.Member.

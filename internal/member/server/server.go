@@ -10,11 +10,11 @@ import (
 
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
-	"golang.org/x/sync/semaphore"
 
 	"github.com/quorate/quorate/internal/lib/cgroup"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/clientconn"
+	"github.com/quorate/quorate/internal/member/dbscan"
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/filter"
 	"github.com/quorate/quorate/internal/member/volume"
@@ -26,6 +26,7 @@ type Server struct {
 	config          Config
 	Stopped         chan struct{} // closed when Stop is called
 	Clients         *clientPort
+	Scanner         *dbscan.Scanner
 	databaseAtStart volume.Database // the database before etcd started; see membersAtStart
 
 	startTime time.Time
@@ -45,12 +46,7 @@ type Server struct {
 	samples     metricSamples
 	incoming    incomingDatabase
 	database    factsCache
-	hashing     hashState
-	readAhead   readAhead
-	usage       usageMonitor
-	historySlot *semaphore.Weighted // admits one search of the history at a time, in order; the filter lets one of each user wait
 	isolation   isolationDetector
-	hashes      hashHistory
 	loadedTrust string // digest of the CA bundles just before etcd started
 }
 
@@ -78,7 +74,6 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 	defer etcdFlagsMu.RUnlock()
 	s := &Server{
 		config: config, Stopped: make(chan struct{}), Clients: port, databaseAtStart: membersAtStart(volume.Layout(config.Dir)),
-		historySlot: semaphore.NewWeighted(1),
 		loadedTrust: config.trustOnDisk(), peers: newPeerShortages(), fence: fenceState{renewedAt: time.Now()},
 	}
 	started := make(chan struct{})
@@ -94,15 +89,14 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 		CallerMemory: cmp.Or(config.CallerMemory, filter.CallerMemory(cgroup.MemoryLimit())),
 	})
 	s.startVolumeMonitor(maxWALs, log)
-	s.hashes.load(volume.Layout(config.Dir), etcd.ClusterID(s.Server.Cluster().ID()), s.ID(), log)
+	s.Scanner = dbscan.New(s.Server, volume.Layout(config.Dir), func() bool { return s.HasJoined() && s.Self() != nil })
+	s.Scanner.Start(s.repeat)
 	go s.repeat(s.checkInterval(), s.checkProgress)
 	go s.repeat(checksPerSample*s.checkInterval(), s.samples.update)
 	go s.repeat(termSampleInterval, func() { s.sampleTerm() })
 	go s.repeat(filter.SweepInterval, s.filter.Sweep)
 	go s.repeat(checksPerKeyRead*s.checkInterval(), s.reloadTokenKey)
-	go s.repeat(usageInterval, s.measureUsage)
 	go s.measureIncomingDatabase()
-	go s.repeat(prefetchInterval, (&compactionPrefetcher{server: s}).prefetchIfCold)
 	go s.renewLeasesWhileFenced()
 	go port.serve(s)
 	return s, nil
@@ -195,8 +189,7 @@ func (s *Server) Stop() {
 	close(s.Stopped)
 	waitAtMost(s.monitor.done, closeGrace)
 	s.database.close()
-	s.hashes.close()
-	s.hashing.close()
+	s.Scanner.Close()
 	s.CloseClientPort()
 	if !s.HasJoined() {
 		s.Server.HardStop() // there is no peer to transfer the leadership to

@@ -6,6 +6,7 @@ import (
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -32,12 +33,12 @@ func (s *Server) Status(ready bool) *memberapi.Etcd {
 		Position:     facts.position,
 		Auth:         facts.auth,
 		Compacted:    facts.compacted,
-		Quota:        s.quota(),
+		Quota:        etcdline.Quota(e),
 		Ready:        ready,
 		Voters:       len(s.Members().Voters()),
 		Drained:      &drainID,
 	}
-	status.Hashes, status.Comparing = s.hashes.report(facts.backend, facts.revision, facts.hashes)
+	status.Hashes, status.Comparing = s.Scanner.ReportHashes(facts.backend, facts.revision, facts.hashes)
 	status.Sending, status.Receiving = s.Clients.snapshotReads.transfer.Load(), s.incoming.transfer.Load()
 	status.Clients = s.conns.Report(time.Now())
 	status.Clients.Policy = s.config.Plaintext
@@ -45,7 +46,7 @@ func (s *Server) Status(ready bool) *memberapi.Etcd {
 	status.VolumeSize, status.VolumeAvailable, status.VolumeNearlyFull = space.Size, space.Available, s.monitor.lastingShortage.Load()
 	if self != nil {
 		status.Storage, status.Downgrade = facts.storage, s.downgradeTarget()
-		status.DBSize, status.DBSizeInUse, status.Usage = facts.size, facts.inUse, s.reportUsage(facts.size)
+		status.DBSize, status.DBSizeInUse, status.Usage = facts.size, facts.inUse, s.Scanner.ReportUsage(facts.size)
 		status.Alarms, status.Fences = alarmNames(facts.alarms), facts.fences
 		status.Corrupt = membersWithAlarm(facts.alarms, etcdserverpb.AlarmType_CORRUPT)
 		status.NoSpace = membersWithAlarm(facts.alarms, etcdserverpb.AlarmType_NOSPACE)
