@@ -146,7 +146,8 @@ func (s *Scanner) hasCompacted(revision int64) (done bool) {
 // pageCheckFrame is the function in which bbolt panics on an invalid page, as the stack traces of all release lines name it.
 var pageCheckFrame = regexp.MustCompile(`(?i)\(\*page\)\.fastCheck\(`)
 
-// WithBackend calls read while the database cannot be closed. It returns ErrClosing if etcd is stopping.
+// WithBackend calls read, and delays Close until it returns. It returns ErrClosing if etcd is stopping or has
+// replaced the database, and etcdline.ErrReadPanicked if read panics for another cause.
 func (s *Scanner) WithBackend(read func(etcdline.Backend)) (err error) {
 	s.hashing.closeMu.RLock()
 	defer s.hashing.closeMu.RUnlock()
@@ -158,6 +159,7 @@ func (s *Scanner) WithBackend(read func(etcdline.Backend)) (err error) {
 	if s.hashing.closed {
 		return ErrClosing
 	}
+	db := s.etcd.Backend()
 	defer func() {
 		cause := recover()
 		if cause == nil {
@@ -166,8 +168,8 @@ func (s *Scanner) WithBackend(read func(etcdline.Backend)) (err error) {
 		if pageCheckFrame.Match(debug.Stack()) { // etcd would crash on this page too; the next start checks the database
 			s.etcd.Logger().Fatal("a page of the database is invalid", zap.Error(fmt.Errorf("%v", cause)))
 		}
-		err = ErrClosing // etcd has stopped by itself, and read dereferenced a nil pointer
+		err = etcdline.ReportReadPanic(s.etcd, db, cause, ErrClosing)
 	}()
-	read(s.etcd.Backend())
+	read(db)
 	return nil
 }

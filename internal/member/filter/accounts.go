@@ -52,7 +52,7 @@ func (f *Filter) currentAccounts() (*accounts, error) {
 	if last := f.accounts.last.Load(); last != nil && last.revision >= revision {
 		return last, nil
 	}
-	current, err := readAccounts(f.etcd.Backend())
+	current, err := f.readAccounts(f.etcd.Backend())
 	if err == nil {
 		f.accounts.last.Store(current)
 	}
@@ -61,8 +61,8 @@ func (f *Filter) currentAccounts() (*accounts, error) {
 
 // readAccounts takes the write lock, because etcd raises the auth revision before a change is visible to readers.
 // AuthStore.UserGet is no alternative: in etcd 3.5 it advances the consistent index, which only the apply loop may do.
-func readAccounts(db etcdline.Backend) (_ *accounts, err error) {
-	defer recoverClosedDatabase(&err)
+func (f *Filter) readAccounts(db etcdline.Backend) (_ *accounts, err error) {
+	defer f.recoverRead(db, &err)
 	tx := db.BatchTx()
 	tx.LockOutsideApply()
 	defer tx.Unlock()
@@ -85,10 +85,10 @@ func readAccounts(db etcdline.Backend) (_ *accounts, err error) {
 
 var errDatabaseClosed = status.Error(codes.Unavailable, "etcdserver: the member is closing or replacing its database")
 
-// recoverClosedDatabase must be deferred by a function that reads users or roles. etcd panics if it has closed the
-// database meanwhile, as it does after receiving a snapshot.
-func recoverClosedDatabase(err *error) {
-	if recover() != nil {
-		*err = errDatabaseClosed
+// recoverRead must be deferred by a function that reads users or roles from db, or with nil through the auth store. etcd panics if it
+// has closed the database meanwhile, as it does after receiving a snapshot.
+func (f *Filter) recoverRead(db etcdline.Backend, err *error) {
+	if cause := recover(); cause != nil {
+		*err = etcdline.ReportReadPanic(f.etcd, db, cause, errDatabaseClosed)
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3rpc"
 	"go.uber.org/zap"
+	"go.uber.org/zap/zapcore"
+	"go.uber.org/zap/zaptest/observer"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/test/bufconn"
@@ -36,7 +38,8 @@ func (healthyMember) VisitRecords(int64, int64, func(records.Record) bool) error
 // filteredEtcd is a real etcd with one member behind the filter. It has no ports and does not sync, so it starts in milliseconds.
 type filteredEtcd struct {
 	*embed.Etcd
-	conn *grpc.ClientConn
+	conn   *grpc.ClientConn
+	errors *observer.ObservedLogs // the log entries of level error or higher
 }
 
 // plaintextListener adds its connections to a table, as the client port does.
@@ -62,7 +65,9 @@ func runEtcd(t testing.TB, dir string, use func(filteredEtcd)) {
 	config.Dir, config.ListenPeerUrls, config.ListenClientUrls = dir, nil, nil
 	config.TickMs, config.ElectionMs, config.UnsafeNoFsync, config.BcryptCost = 5, 25, true, 4
 	config.ClientTLSInfo.ClientCertAuth = true
-	config.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewExample(zap.IncreaseLevel(zap.DPanicLevel), startrace.Ignore()))
+	observed, logs := observer.New(zap.ErrorLevel)
+	printed := zap.NewExample(zap.IncreaseLevel(zap.DPanicLevel)).Core()
+	config.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.New(zapcore.NewTee(printed, observed), startrace.Ignore()))
 	if etcdline.BinaryVersion().Minor == 5 {
 		config.BackendBatchLimit = 1 // Otherwise it can read a stale user from its buffer shortly after several changes.
 	}
@@ -91,7 +96,7 @@ func runEtcd(t testing.TB, dir string, use func(filteredEtcd)) {
 		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return listener.DialContext(ctx) }))
 	must(t, err)
 	defer func() { _ = conn.Close() }()
-	use(filteredEtcd{e, conn})
+	use(filteredEtcd{e, conn, logs})
 }
 
 func must(t testing.TB, err error) {

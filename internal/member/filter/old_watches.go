@@ -83,7 +83,7 @@ func (f *Filter) isRecent(w forecast) bool {
 	if current-w.start > int64(freeScanTime/recordTime) {
 		return false
 	}
-	_ = f.member.VisitRecords(w.start, current, func(r records.Record) bool { // fails only if the member stops
+	_ = f.member.VisitRecords(w.start, current, func(r records.Record) bool { // fails only if the database closes, or logs its error
 		if w.scanTime += scanTime(r); w.keys.contains(r.UserKey()) {
 			w.eventTime += eventTime
 		}

@@ -110,7 +110,7 @@ type access struct {
 
 // requireAccess asks etcd for the user's current permissions, regardless of the age of its token.
 func (f *Filter) requireAccess(user string, accesses ...access) (err error) {
-	defer recoverClosedDatabase(&err)
+	defer f.recoverRead(nil, &err)
 	store, info := f.etcd.AuthStore(), &auth.AuthInfo{Username: user, Revision: math.MaxUint64}
 	for _, a := range accesses {
 		isPermitted := store.IsRangePermitted

@@ -173,7 +173,7 @@ func (f *Filter) ListWriters(ctx context.Context, query history.WritersQuery) ([
 
 // hasChanged reports whether the database has a record of the revision for one of the keys.
 func (f *Filter) hasChanged(revision int64, keys access) (found bool) {
-	_ = f.member.VisitRecords(revision, revision, func(r records.Record) bool { // fails only if the member stops
+	_ = f.member.VisitRecords(revision, revision, func(r records.Record) bool { // fails only if the database closes, or logs its error
 		found = keys.contains(r.UserKey())
 		return !found
 	})

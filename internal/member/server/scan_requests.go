@@ -27,6 +27,8 @@ func (s *Server) serveHashKV(ctx context.Context, request *etcdserverpb.HashKVRe
 		return nil, status.FromContextError(ctx.Err()).Err()
 	case errors.Is(err, dbscan.ErrClosing):
 		return nil, filter.ErrStopping
+	case errors.Is(err, etcdline.ErrReadPanicked):
+		return nil, err
 	case err != nil:
 		return etcdHandler(ctx, request) // etcd returns its own error, or computes the hash
 	}
