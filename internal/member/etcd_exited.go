@@ -7,6 +7,7 @@ import (
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
 
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/control"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
@@ -135,6 +136,5 @@ func (m *Member) inspectEtcdLog(e zapcore.Entry, fields []zapcore.Field) {
 // cluster reports it.
 func isRemovalLogEntry(e zapcore.Entry, fields []zapcore.Field) bool {
 	err := errorField(fields)
-	return e.Message == "server error" && err != nil &&
-		err.Error() == "the member has been permanently removed from the cluster"
+	return e.Message == etcd.ServerErrorMessage && err != nil && err.Error() == etcd.MemberRemovedError
 }

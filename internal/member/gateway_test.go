@@ -15,6 +15,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
@@ -130,7 +131,7 @@ func TestGateway(t *testing.T) {
 			c.requireOK("/v3/kv/range", `{"key":"aw=="}`, `"value":"djI="`)
 			c.requireOK("/v3/cluster/member/list", `{}`, p.clientURL())
 		}
-		if strings.Contains(p.logs.String(), singlePortWarning) {
+		if strings.Contains(p.logs.String(), etcd.SinglePortWarning) {
 			t.Error("etcd warns of a port that it does not have")
 		}
 		if !p.plaintext { // some gRPC clients offer HTTP/1.1 too

@@ -5,13 +5,13 @@ import (
 	"io"
 	"log"
 	"os"
-	"time"
 
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
 	"go.uber.org/zap/zapgrpc"
-	"golang.org/x/time/rate"
 	"google.golang.org/grpc/grpclog"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // NewLogger returns the JSON logger for both the agent and etcd. It has a rate limit, and Sync reports the last dropped entries.
@@ -67,37 +67,11 @@ func newHTTPErrorLog(base *zap.Logger) *log.Logger {
 	return zap.NewStdLog(base.WithOptions(zap.AddCallerSkip(1)))
 }
 
-// singlePortWarning is logged by an etcd that has no client port. It does not apply, because the agent owns that port
-// and runs a server for each protocol.
-const singlePortWarning = "Running http and grpc server on single port. This is not recommended for production."
-
-// unknownPeerWarning is logged for each stream that a learner refuses until it has the leader's database.
-const unknownPeerWarning = "failed to find remote peer in cluster"
-
-// publishWarning is logged each time that a starting member fails to announce itself. While it is more than 5,000 entries behind, as
-// when it loads the leader's database, each attempt fails at once, and etcd repeats it without a pause.
-const publishWarning = "failed to publish local member to cluster through raft"
-
-// retryDelay blocks the goroutine that logs a warning more often than attempts allows, because etcd has no other hook to slow down
-// its retries. Those took a fifth of the CPU while a learner received a large database, and a core while it loaded it.
-type retryDelay struct {
-	attempts *rate.Limiter
-	delay    time.Duration
-}
-
-// newRetryDelays returns the delays by message.
-func newRetryDelays() map[string]retryDelay {
-	return map[string]retryDelay{
-		unknownPeerWarning: {rate.NewLimiter(1, 100), time.Second},
-		publishWarning:     {rate.NewLimiter(1, 3), 100 * time.Millisecond},
-	}
-}
-
 // tapCore passes entries to tap regardless of the configured log level and of the rate limit, and delays etcd's retries.
 type tapCore struct {
 	zapcore.Core
 	tap    func(zapcore.Entry, []zapcore.Field)
-	delays map[string]retryDelay
+	delays retryDelays
 }
 
 func (c tapCore) Enabled(level zapcore.Level) bool {
@@ -112,10 +86,8 @@ func (c tapCore) Check(e zapcore.Entry, ce *zapcore.CheckedEntry) *zapcore.Check
 	if e.Level >= zapcore.WarnLevel {
 		ce = ce.AddCore(e, c)
 	}
-	if retry, isRetry := c.delays[e.Message]; isRetry && e.Level > zapcore.DebugLevel && !retry.attempts.Allow() {
-		time.Sleep(retry.delay)
-	}
-	if e.Message == singlePortWarning {
+	c.delays.sleepIfRepeated(e)
+	if e.Message == etcd.SinglePortWarning { // does not apply: the agent owns the client port, and runs a server for each protocol
 		return ce
 	}
 	return c.Core.Check(e, ce)

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/filter"
 )
 
@@ -123,7 +124,7 @@ func (o *logOutput) admit(e zapcore.Entry, size int) bool {
 	site := o.sites[e.Caller.PC]
 	if site == nil {
 		burst := logBurstBytes
-		if e.Message == unknownPeerWarning || e.Message == publishWarning {
+		if e.Message == etcd.UnknownPeerWarning || e.Message == etcd.PublishWarning {
 			burst = retryBurstBytes
 		}
 		site = &callSite{budget: rate.NewLimiter(logBytesPerSecond, burst)}

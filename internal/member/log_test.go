@@ -9,6 +9,7 @@ import (
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
 
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
@@ -31,7 +32,7 @@ func TestRefusedStreamsAreLimited(t *testing.T) {
 			t.Fatalf("dial %d has %s, without a delay", dials, response.Status)
 		}
 	}
-	if lines := strings.Count(p.logs.String(), unknownPeerWarning); lines == 0 || lines > 15 {
+	if lines := strings.Count(p.logs.String(), etcd.UnknownPeerWarning); lines == 0 || lines > 15 {
 		t.Errorf("the log has %d refusals", lines)
 	}
 }
@@ -44,7 +45,7 @@ func TestPublishRetriesAreLimited(t *testing.T) {
 	const attempts = 10
 	start := time.Now()
 	for range attempts {
-		log.Warn(publishWarning, zap.String("fields", strings.Repeat("x", 300)))
+		log.Warn(etcd.PublishWarning, zap.String("fields", strings.Repeat("x", 300)))
 	}
 	if took, lines := time.Since(start), strings.Count(out.String(), "\n"); took < 100*time.Millisecond || lines == 0 || lines == attempts {
 		t.Errorf("%d attempts took %v, and wrote %d lines", attempts, took, lines)
@@ -60,5 +61,5 @@ func TestPublishWarningIsEtcds(t *testing.T) {
 	pods := newFormedCluster(t, 3)
 	must(t, stopPods(pods...))
 	pods[0].start()
-	waitFor(t, "the warning of a member without a quorum", func() bool { return strings.Contains(pods[0].logs.String(), publishWarning) })
+	waitFor(t, "the warning of a member without a quorum", func() bool { return strings.Contains(pods[0].logs.String(), etcd.PublishWarning) })
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 )
 
@@ -74,7 +75,7 @@ func eligibleVoters(statuses []etcdclient.MemberStatus, list etcdclient.MemberLi
 // hasCorruptAlarm reports whether a CORRUPT alarm names this member or no specific member.
 func hasCorruptAlarm(s etcdclient.MemberStatus) bool {
 	return slices.ContainsFunc(s.Problems, func(problem string) bool {
-		return strings.Contains(problem, "CORRUPT") && (strings.Contains(problem, fmt.Sprint(uint64(s.ID))) || !strings.Contains(problem, "memberID"))
+		return strings.Contains(problem, "CORRUPT") && (strings.Contains(problem, fmt.Sprint(uint64(s.ID))) || !strings.Contains(problem, etcd.AlarmMemberLabel))
 	})
 }
 

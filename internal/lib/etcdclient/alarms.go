@@ -16,7 +16,7 @@ import (
 )
 
 // alarmPattern matches an alarm in a status, which has it only as text. The member ID is absent if it is zero.
-var alarmPattern = regexp.MustCompile(`(?:memberID:\s*(\d+)\s+)?alarm:\s*(\w+)`)
+var alarmPattern = regexp.MustCompile(`(?:` + etcd.AlarmMemberLabel + `\s*(\d+)\s+)?` + etcd.AlarmTypeLabel + `\s*(\w+)`)
 
 // Alarm is an alarm of etcd. Type is CORRUPT or NOSPACE.
 type Alarm struct {

@@ -96,13 +96,10 @@ func (a *Auth) PermissionsOf(ctx context.Context, role string) ([]etcd.Permissio
 	return permissions, nil
 }
 
-// noPasswordMessage identifies a login of a user that has no password. etcd reports this only as text.
-const noPasswordMessage = "password was given for no password user"
-
 // HasPassword reports whether etcd accepts the password for the user. Authentication must be on.
 func (a *Auth) HasPassword(ctx context.Context, user, password string) (bool, error) {
 	_, err := a.member.Authenticate(ctx, user, password)
-	if err != nil && !errors.Is(err, rpctypes.ErrAuthFailed) && !strings.Contains(err.Error(), noPasswordMessage) {
+	if err != nil && !errors.Is(err, rpctypes.ErrAuthFailed) && !strings.Contains(err.Error(), etcd.NoPasswordError) {
 		return false, fmt.Errorf("check the password of %s: %w", user, err)
 	}
 	return err == nil, nil

@@ -9,6 +9,8 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 var (
@@ -29,16 +31,13 @@ var transientErrors = []error{
 // staleMembershipErrors mean that the change is already applied, or that the member list changed in the meantime.
 var staleMembershipErrors = []error{rpctypes.ErrPeerURLExist, rpctypes.ErrMemberExist, rpctypes.ErrMemberNotFound, rpctypes.ErrMemberNotLearner}
 
-// transferTimeoutMessage identifies a leadership transfer that timed out. etcd reports this only as text.
-const transferTimeoutMessage = "leader transfer took too long"
-
 // IsRetryable reports whether err is temporary. This includes errors caused by a member list that changed after the
 // decision was made, because the next observation shows the remaining work.
 func IsRetryable(err error) bool {
 	if err == nil {
 		return false
 	}
-	if isAny(err, transientErrors) || isAny(err, staleMembershipErrors) || strings.Contains(err.Error(), transferTimeoutMessage) {
+	if isAny(err, transientErrors) || isAny(err, staleMembershipErrors) || strings.Contains(err.Error(), etcd.TransferTimeoutError) {
 		return true
 	}
 	var grpcErr interface{ GRPCStatus() *status.Status }

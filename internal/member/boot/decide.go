@@ -50,9 +50,6 @@ var (
 // CrashRetryInterval is how long a member reports repeated crashes before it starts etcd again.
 const CrashRetryInterval = 5 * time.Minute
 
-// truncatedLogPanic is part of raft's panic message for a member that lost entries which it had acknowledged.
-const truncatedLogPanic = "Was the raft log corrupted, truncated, or lost?"
-
 // Decide is the only function that decides whether etcd may start. etcd starts only under the identity that was
 // authorized for the volume. Data that cannot be interpreted is refused and never repaired by guessing. Decide is also
 // the only function that reports data as lost, and it does so only after two pod starts have found a loss.
@@ -166,7 +163,7 @@ func decideOnIntactData(d volume.Disk) Decision {
 	switch {
 	case d.Halted != "" && d.Survivor == nil:
 		return Halted
-	case d.Crashes >= volume.MaxCrashes && strings.Contains(d.LastError, truncatedLogPanic):
+	case d.Crashes >= volume.MaxCrashes && strings.Contains(d.LastError, etcd.TruncatedLogPanic):
 		return refuseAsLost(memberapi.ReasonCorruptWAL,
 			"The write-ahead log ends at index %d, and the leader knows that this member had more: etcd ended %d times in a row because of that.",
 			d.WAL.Last, d.Crashes)

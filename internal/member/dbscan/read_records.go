@@ -5,12 +5,13 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
-	"regexp"
 	"runtime/debug"
+	"strings"
 	"time"
 
 	"go.uber.org/zap"
 
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/records"
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
@@ -143,9 +144,6 @@ func (s *Scanner) hasCompacted(revision int64) (done bool) {
 	return err == nil && done
 }
 
-// pageCheckFrame is the function in which bbolt panics on an invalid page, as the stack traces of all release lines name it.
-var pageCheckFrame = regexp.MustCompile(`(?i)\(\*page\)\.fastCheck\(`)
-
 // WithBackend calls read, and delays Close until it returns. It returns ErrClosing if etcd is stopping or has
 // replaced the database, and etcdline.ErrReadPanicked if read panics for another cause.
 func (s *Scanner) WithBackend(read func(etcdline.Backend)) (err error) {
@@ -165,7 +163,8 @@ func (s *Scanner) WithBackend(read func(etcdline.Backend)) (err error) {
 		if cause == nil {
 			return
 		}
-		if pageCheckFrame.Match(debug.Stack()) { // etcd would crash on this page too; the next start checks the database
+		// etcd would crash on an invalid page too. The next start checks the database.
+		if strings.Contains(strings.ToLower(string(debug.Stack())), strings.ToLower(etcd.PageCheckFrame)) {
 			s.etcd.Logger().Fatal("a page of the database is invalid", zap.Error(fmt.Errorf("%v", cause)))
 		}
 		err = etcdline.ReportReadPanic(s.etcd, db, cause, ErrClosing)

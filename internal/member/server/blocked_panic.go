@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"go.uber.org/zap"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 const (
@@ -14,7 +16,7 @@ const (
 )
 
 // startPanic matches the stack of a goroutine that panics while it starts etcd, and captures the function that panicked.
-var startPanic = regexp.MustCompile(`\npanic\(.*\n.*\n(.+)\(.*\n(?:.+\n)*.*/embed\.StartEtcd\(`)
+var startPanic = regexp.MustCompile(`\npanic\(.*\n.*\n(.+)\(.*\n(?:.+\n)*.*` + regexp.QuoteMeta(etcd.StartFrame))
 
 // exitOnBlockedPanic ends the process if etcd panics before started is closed. Otherwise the member could hang forever: etcd 3.5
 // panics on a damaged record while it holds the database's lock, and its deferred cleanup then waits for that lock.

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // etcd exits the process when it cannot continue: through zap's Fatal, a panic in one of its goroutines, or a fault in
@@ -127,16 +129,10 @@ func (c *CrashCounter) write() error {
 	return writeDurable(c.Layout.CrashesFile(), append(content, '\n'))
 }
 
-// applyFrame is the function that applies committed entries in every release line, as a stack trace names it.
-const applyFrame = "/etcdserver.(*EtcdServer).apply("
-
-// commitFrame writes to the disk, so its failure says nothing about the entry.
-const commitFrame = "/backend.(*batchTx).commit("
-
 // RecordFatalLog stores a fatal entry of etcd's log like a panic, because etcd exits on some requests in that way. It must be
 // called from the goroutine that logs the entry.
 func (c *CrashCounter) RecordFatalLog(message string) {
-	if stack := string(debug.Stack()); !strings.Contains(stack, commitFrame) {
+	if stack := string(debug.Stack()); !strings.Contains(stack, etcd.CommitFrame) { // a failure of the disk says nothing about the entry
 		_ = os.WriteFile(c.Layout.crashOutputFile(), fmt.Appendf(nil, "panic: %s\n\n%s", TruncateMessage(message), stack), 0o600) // the process is exiting
 	}
 }
@@ -160,7 +156,7 @@ func readCrashOutput(l Layout) (cause string, inApply bool) {
 		case strings.HasPrefix(line, "goroutine "):
 			goroutines++
 			cause = cmp.Or(cause, "a fatal error of the Go runtime")
-		case strings.Contains(line, applyFrame):
+		case strings.Contains(line, etcd.ApplyFrame):
 			return cause, strings.HasPrefix(cause, "panic:")
 		}
 	}

@@ -3,6 +3,8 @@ package volume
 import (
 	"os"
 	"testing"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // TestStartsAreCounted verifies that a kill during etcd's startup counts as a crash, and that a successful start
@@ -53,7 +55,7 @@ func TestCrashOutputIsRead(t *testing.T) {
 // TestApplyCrashesAreCounted verifies that only consecutive panics of the goroutine that applies the log are counted.
 func TestApplyCrashesAreCounted(t *testing.T) {
 	t.Parallel()
-	const stack = "\n\ngoroutine 7 [running]:\ngo.etcd.io/etcd/server/v3" + applyFrame + "0x1)\n"
+	const stack = "\n\ngoroutine 7 [running]:\ngo.etcd.io/etcd/server/v3" + etcd.ApplyFrame + "0x1)\n"
 	l := Layout(t.TempDir())
 	for _, run := range []struct {
 		output string
