@@ -258,6 +258,7 @@ linters:
           list-mode: lax
           allow:
             - github.com/quorate/quorate/internal/member/etcdline
+            - github.com/quorate/quorate/internal/member/filter
             - github.com/quorate/quorate/internal/member/memberapi
             - github.com/quorate/quorate/internal/member/volume
           deny:

@@ -37,7 +37,7 @@ func TestDailyComparisonInSpiteOfRestarts(t *testing.T) {
 				time.Sleep(time.Hour)
 			}
 			c.close()
-			c.finishRound(memberapi.KeysHash{}, ErrClosing)
+			c.finishRound(memberapi.KeysHash{}, errClosing)
 			synctest.Wait()
 			time.Sleep(2 * time.Hour)
 		}

@@ -9,12 +9,18 @@ import (
 	"sync/atomic"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/status"
+
 	"github.com/quorate/quorate/internal/lib/records"
+	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/filter"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // etcd computes HashKV, its hash of all keys, under a lock that blocks every write on the member. The code in this
-// file computes the same hash in small chunks. The member answers HashKV requests with it, so that they do not stall other
+// file computes the same hash in small chunks and uses it to answer HashKV requests, so that they do not stall other
 // clients. The result is never cached, because a byte on disk can change without a write.
 
 // hashState serializes hash computations, and keeps etcd from closing the database while a chunk is read.
@@ -39,7 +45,41 @@ func (h *hashState) close() {
 	h.closed = true
 }
 
-var errCompacting = errors.New("the history is being compacted")
+var (
+	errClosing    = errors.New("the database is being closed")
+	errCompacting = errors.New("the history is being compacted")
+)
+
+// ServeHashKV answers a HashKV request with the chunked hash instead of etcd's implementation. The request filter admits only root.
+func (s *Scanner) ServeHashKV(ctx context.Context, request *etcdserverpb.HashKVRequest, etcdHandler grpc.UnaryHandler) (any, error) {
+	revision := request.Revision
+	if revision == 0 {
+		revision = s.etcd.KV().Rev()
+	}
+	h, err := s.HashKV(ctx, revision)
+	switch {
+	case ctx.Err() != nil:
+		return nil, status.FromContextError(ctx.Err()).Err()
+	case errors.Is(err, errClosing):
+		return nil, filter.ErrStopping
+	case errors.Is(err, etcdline.ErrReadPanicked):
+		return nil, err
+	case err != nil:
+		return etcdHandler(ctx, request) // etcd returns its own error, or computes the hash
+	}
+	return s.newHashKVResponse(h), nil
+}
+
+func (s *Scanner) newHashKVResponse(h memberapi.KeysHash) *etcdserverpb.HashKVResponse {
+	response := &etcdserverpb.HashKVResponse{
+		Header: &etcdserverpb.ResponseHeader{
+			ClusterId: uint64(s.etcd.Cluster().ID()), MemberId: uint64(etcdline.MemberID(s.etcd)), Revision: s.etcd.KV().Rev(), RaftTerm: s.etcd.Term(),
+		},
+		Hash: h.Hash, CompactRevision: h.CompactRevision,
+	}
+	etcdline.SetHashRevision(response, h.Revision)
+	return response
+}
 
 // HashKV returns the hash of all keys up to a revision. It returns an error if the revision is not in the history, or
 // if compactions interrupt five attempts.

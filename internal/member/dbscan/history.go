@@ -2,16 +2,30 @@ package dbscan
 
 import (
 	"context"
+	"errors"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/lib/history"
 	"github.com/quorate/quorate/internal/lib/records"
+	"github.com/quorate/quorate/internal/member/filter"
 )
 
-// SearchHistory returns one page of the changes that a request selects. Searches run one at a time.
-func (s *Scanner) SearchHistory(ctx context.Context, request *pb.RangeRequest) (history.Page, error) {
+// ListChanges serves history.Method. The request filter has checked the permission to read the keys.
+func (s *Scanner) ListChanges(ctx context.Context, request *pb.RangeRequest) (history.Page, error) {
+	page, err := s.searchHistory(ctx, request)
+	switch {
+	case ctx.Err() != nil:
+		return history.Page{}, status.FromContextError(ctx.Err()).Err()
+	case errors.Is(err, errClosing):
+		return history.Page{}, filter.ErrStopping
+	}
+	return page, err
+}
+
+func (s *Scanner) searchHistory(ctx context.Context, request *pb.RangeRequest) (history.Page, error) {
 	// A revision that this member has applied needs no quorum.
 	if (request.Revision <= 0 || request.Revision > s.etcd.KV().Rev()) && s.etcd.LinearizableReadNotify(ctx) != nil {
 		return history.Page{}, rpctypes.ErrGRPCTimeout

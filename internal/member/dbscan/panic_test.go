@@ -22,7 +22,7 @@ func TestPanicOfAVisitorIsLogged(t *testing.T) {
 	must(t, err)
 
 	err = s.WalkRecords(t.Context(), 0, s.etcd.KV().Rev(), func(records.Record) { panic("a bug") })
-	if errors.Is(err, ErrClosing) || status.Code(err) != codes.Internal {
+	if errors.Is(err, errClosing) || status.Code(err) != codes.Internal {
 		t.Errorf("the error is %q, want an internal one", err)
 	}
 	if logged := fmt.Sprint(logs.All()); !strings.Contains(logged, "a bug") || !strings.Contains(logged, t.Name()+".func") {
@@ -41,7 +41,7 @@ func TestStopDuringAReadIsNotLogged(t *testing.T) {
 		<-s.etcd.StopNotify()
 		db.ReadTx().UnsafeRange(etcdline.KeyBucket, records.RevisionKey(0), records.RevisionKey(9), 0)
 	})
-	if !errors.Is(err, ErrClosing) || logs.FilterFieldKey("stack").Len() > 0 {
+	if !errors.Is(err, errClosing) || logs.FilterFieldKey("stack").Len() > 0 {
 		t.Errorf("the error is %q, and the log has %v", err, logs.All())
 	}
 }

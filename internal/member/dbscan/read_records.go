@@ -144,18 +144,18 @@ func (s *Scanner) hasCompacted(revision int64) (done bool) {
 	return err == nil && done
 }
 
-// WithBackend calls read, and delays Close until it returns. It returns ErrClosing if etcd is stopping or has
+// WithBackend calls read, and delays Close until it returns. It returns errClosing if etcd is stopping or has
 // replaced the database, and etcdline.ErrReadPanicked if read panics for another cause.
 func (s *Scanner) WithBackend(read func(etcdline.Backend)) (err error) {
 	s.hashing.closeMu.RLock()
 	defer s.hashing.closeMu.RUnlock()
 	select {
 	case <-s.etcd.StoppingNotify():
-		return ErrClosing
+		return errClosing
 	default:
 	}
 	if s.hashing.closed {
-		return ErrClosing
+		return errClosing
 	}
 	db := s.etcd.Backend()
 	defer func() {
@@ -167,7 +167,7 @@ func (s *Scanner) WithBackend(read func(etcdline.Backend)) (err error) {
 		if strings.Contains(strings.ToLower(string(debug.Stack())), strings.ToLower(etcd.PageCheckFrame)) {
 			s.etcd.Logger().Fatal("a page of the database is invalid", zap.Error(fmt.Errorf("%v", cause)))
 		}
-		err = etcdline.ReportReadPanic(s.etcd, db, cause, ErrClosing)
+		err = etcdline.ReportReadPanic(s.etcd, db, cause, errClosing)
 	}()
 	read(db)
 	return nil

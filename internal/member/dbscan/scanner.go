@@ -1,7 +1,6 @@
 package dbscan
 
 import (
-	"errors"
 	"time"
 
 	"go.etcd.io/etcd/server/v3/etcdserver"
@@ -11,9 +10,6 @@ import (
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/volume"
 )
-
-// ErrClosing is returned by a read if etcd is stopping, or has replaced its database during the read.
-var ErrClosing = errors.New("the database is being closed")
 
 // Scanner reads the database of one started etcd. It is safe for concurrent use.
 type Scanner struct {
@@ -41,7 +37,7 @@ func (s *Scanner) Start(repeat func(interval time.Duration, f func())) {
 	go repeat(prefetchInterval, (&compactionPrefetcher{scanner: s}).prefetchIfCold)
 }
 
-// Close waits for the reads in progress, and makes later ones return ErrClosing. It must be called before etcd is closed.
+// Close waits for the reads in progress, and makes later ones fail. It must be called before etcd is closed.
 func (s *Scanner) Close() {
 	s.hashes.close() // first, so that an interrupted comparison is not stored as finished
 	s.hashing.close()

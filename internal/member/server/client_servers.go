@@ -112,7 +112,7 @@ func (s *Server) newGRPCServer(streamCtx context.Context, workers uint32) *grpc.
 	}
 	server := v3rpc.Server(s.Server, nil, nil, append(options, s.filter.ServerOptions()...)...)
 	s.filter.RegisterLockServices(server)
-	history.Register(server, s.listChanges)
+	history.Register(server, s.Scanner.ListChanges)
 	history.RegisterWriters(server, s.filter.ListWriters)
 	return server
 }

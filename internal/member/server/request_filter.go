@@ -21,7 +21,7 @@ func (s *Server) interceptRequest(ctx context.Context, request any, info *grpc.U
 		_ = grpc.SetHeader(ctx, metadata.Pairs(etcd.QuorateMetadataKey, "true", etcd.RequestTimeMetadataKey, strconv.FormatInt(int64(s.filter.RequestTime()), 10)))
 	}
 	if r, ok := request.(*etcdserverpb.HashKVRequest); ok {
-		return s.filter.ServeUnary(ctx, info.FullMethod, r, func(ctx context.Context, _ any) (any, error) { return s.serveHashKV(ctx, r, next) })
+		return s.filter.ServeUnary(ctx, info.FullMethod, r, func(ctx context.Context, _ any) (any, error) { return s.Scanner.ServeHashKV(ctx, r, next) })
 	}
 	return s.filter.ServeUnary(ctx, info.FullMethod, request, next)
 }
