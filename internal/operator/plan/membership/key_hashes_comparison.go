@@ -70,7 +70,7 @@ func compareBeforeRemoval(c *state.Cluster, member state.ListedMember, reasonCod
 }
 
 // pendingHashesMessage names the members that are still hashing their keys, and explains how the wait ends. The two
-// hours in the message must match the agent's timeout for hashing, in internal/member/server.
+// hours in the message must match the agent's timeout for hashing, in internal/member/dbscan.
 func pendingHashesMessage(hashing []state.ListedMember) string {
 	message := fmt.Sprintf("Waiting for the hash of %s. A member gives up after two hours, and the removal then continues.", state.JoinListedNames(hashing))
 	if m := *hashing[0].Replica; !state.LosesVolumeWithPod(m) { // Never advise deleting a pod whose data would be lost with it.
