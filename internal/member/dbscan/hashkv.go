@@ -1,4 +1,4 @@
-package server
+package dbscan
 
 import (
 	"context"
@@ -50,11 +50,11 @@ var (
 	errCompacting = errors.New("the history is being compacted")
 )
 
-// serveHashKV answers a HashKV request with the chunked hash instead of etcd's implementation. The request filter admits only root.
-func (s *Server) serveHashKV(ctx context.Context, request *etcdserverpb.HashKVRequest, etcdHandler grpc.UnaryHandler) (any, error) {
+// ServeHashKV answers a HashKV request with the chunked hash instead of etcd's implementation. The request filter admits only root.
+func (s *Scanner) ServeHashKV(ctx context.Context, request *etcdserverpb.HashKVRequest, etcdHandler grpc.UnaryHandler) (any, error) {
 	revision := request.Revision
 	if revision == 0 {
-		revision = s.Server.KV().Rev()
+		revision = s.etcd.KV().Rev()
 	}
 	h, err := s.HashKV(ctx, revision)
 	switch {
@@ -62,16 +62,18 @@ func (s *Server) serveHashKV(ctx context.Context, request *etcdserverpb.HashKVRe
 		return nil, status.FromContextError(ctx.Err()).Err()
 	case errors.Is(err, errClosing):
 		return nil, filter.ErrStopping
+	case errors.Is(err, etcdline.ErrReadPanicked):
+		return nil, err
 	case err != nil:
 		return etcdHandler(ctx, request) // etcd returns its own error, or computes the hash
 	}
 	return s.newHashKVResponse(h), nil
 }
 
-func (s *Server) newHashKVResponse(h memberapi.KeysHash) *etcdserverpb.HashKVResponse {
+func (s *Scanner) newHashKVResponse(h memberapi.KeysHash) *etcdserverpb.HashKVResponse {
 	response := &etcdserverpb.HashKVResponse{
 		Header: &etcdserverpb.ResponseHeader{
-			ClusterId: uint64(s.Server.Cluster().ID()), MemberId: uint64(s.ID()), Revision: s.Server.KV().Rev(), RaftTerm: s.Server.Term(),
+			ClusterId: uint64(s.etcd.Cluster().ID()), MemberId: uint64(etcdline.MemberID(s.etcd)), Revision: s.etcd.KV().Rev(), RaftTerm: s.etcd.Term(),
 		},
 		Hash: h.Hash, CompactRevision: h.CompactRevision,
 	}
@@ -81,14 +83,14 @@ func (s *Server) newHashKVResponse(h memberapi.KeysHash) *etcdserverpb.HashKVRes
 
 // HashKV returns the hash of all keys up to a revision. It returns an error if the revision is not in the history, or
 // if compactions interrupt five attempts.
-func (s *Server) HashKV(ctx context.Context, revision int64) (memberapi.KeysHash, error) {
+func (s *Scanner) HashKV(ctx context.Context, revision int64) (memberapi.KeysHash, error) {
 	s.hashing.recent.Add(1)
 	defer time.AfterFunc(hashGrace, func() { s.hashing.recent.Add(-1) })
 	s.hashing.runMu.Lock()
 	defer s.hashing.runMu.Unlock()
-	defer s.enableReadAhead()()
+	defer s.EnableReadAhead()()
 	s.hashing.preloadThreshold = majorFaults() + maxColdPages
-	kv := s.Server.KV()
+	kv := s.etcd.KV()
 	for range 5 {
 		compacted := kv.FirstRev()
 		if revision < compacted || revision > kv.Rev() {
@@ -113,7 +115,7 @@ func (s *Server) HashKV(ctx context.Context, revision int64) (memberapi.KeysHash
 
 // hashAt computes the same hash as etcd. It covers all records, except those up to the last compaction that a
 // compaction at revision would drop.
-func (s *Server) hashAt(ctx context.Context, revision, compacted int64) (uint32, error) {
+func (s *Scanner) hashAt(ctx context.Context, revision, compacted int64) (uint32, error) {
 	if compacted > 0 && !s.hasCompacted(compacted) {
 		return 0, errCompacting
 	}
@@ -131,21 +133,21 @@ func (s *Server) hashAt(ctx context.Context, revision, compacted int64) (uint32,
 
 // hashRecords hashes all records, except tombstones and dropped records up to the compacted revision. anyKept reports
 // whether it hashed any record up to that revision.
-func (s *Server) hashRecords(ctx context.Context, revision, compacted int64, isDropped func(records.Record) bool) (_ uint32, anyKept bool, _ error) {
+func (s *Scanner) hashRecords(ctx context.Context, revision, compacted int64, isDropped func(records.Record) bool) (_ uint32, anyKept bool, _ error) {
 	sum := crc32.New(crc32.MakeTable(crc32.Castagnoli))
 	_, _ = sum.Write([]byte("key"))
 	hash := func(r records.Record) {
 		_, _ = sum.Write(r.Key)
 		_, _ = sum.Write(r.Value)
 	}
-	err := s.walkRecords(ctx, 0, min(compacted, revision), s.preloadIfCold, func(r records.Record) {
+	err := s.walkChunks(ctx, 0, min(compacted, revision), s.preloadIfCold, func(r records.Record) {
 		if !isDropped(r) && !r.IsTombstone() { // isDropped must be called for every record, in order
 			anyKept = true
 			hash(r)
 		}
 	})
 	if err == nil {
-		err = s.walkRecords(ctx, max(compacted+1, 0), revision, s.preloadIfCold, hash)
+		err = s.walkChunks(ctx, max(compacted+1, 0), revision, s.preloadIfCold, hash)
 	}
 	return sum.Sum32(), anyKept, err
 }
