@@ -283,6 +283,7 @@ linters:
           allow:
             - $gostd
             - github.com/quorate/quorate/internal/member/memberapi
+            - github.com/quorate/quorate/internal/lib/advice
             - github.com/quorate/quorate/internal/lib/etcd
             - github.com/quorate/quorate/internal/member/volume
           deny:

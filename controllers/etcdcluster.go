@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/fair"
@@ -120,8 +121,8 @@ func (r *EtcdClusterReconciler) executePlan(ctx context.Context, planned *cluste
 }
 
 // retryMessage returns the condition message for an action that failed temporarily and will be retried.
-func retryMessage(d decision.Decision, cause error) string {
-	return fmt.Sprintf("%s Not yet (%s). Quorate tries again.", d.Message, sanitizeError(cause))
+func retryMessage(d decision.Decision, cause error) message.Message {
+	return d.Message.Note(fmt.Sprintf("Not yet (%s). Quorate tries again", sanitizeError(cause)))
 }
 
 // performAction performs the planned action, if any. On success it writes one log line and one Event.
@@ -140,8 +141,9 @@ func (r *EtcdClusterReconciler) performAction(ctx context.Context, cluster *v1al
 	if err != nil {
 		return err
 	}
-	log.FromContext(ctx).Info(d.Message, "rule", d.Rule, "action", action.Describe(d.Action).String(), "reason", d.Reason)
-	r.recordEvent(cluster, actionTargetPod(observed, d), false, string(d.Reason), action.Describe(d.Action).Name, d.Message)
+	text := printFor(cluster, d.Message)
+	log.FromContext(ctx).Info(text, "rule", d.Rule, "action", action.Describe(d.Action).String(), "reason", d.Reason)
+	r.recordEvent(cluster, actionTargetPod(observed, d), false, string(d.Reason), action.Describe(d.Action).Name, text)
 	return nil
 }
 

@@ -17,6 +17,9 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
@@ -51,9 +54,8 @@ func (r *EtcdRestoreReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	case client.IgnoreNotFound(err) != nil:
 		return ctrl.Result{}, fmt.Errorf("read EtcdCluster %q: %w", restore.Spec.ClusterName, err)
 	case err != nil:
-		progress := decision.RestoreStatus{Reason: reason.ClusterNotFound, Message: fmt.Sprintf("There is no EtcdCluster %q in this namespace. "+
-			"If spec.clusterName is wrong, delete this EtcdRestore and apply a corrected one. "+
-			"To create a cluster from a backup, use its spec.bootstrap.restore.", restore.Spec.ClusterName)}
+		progress := decision.RestoreStatus{Reason: reason.ClusterNotFound, Message: message.Newf("There is no EtcdCluster %q in this namespace", restore.Spec.ClusterName).
+			Advise(advice.StartFromBackup, advice.DeleteRestore.With("restore", restore.Name))}
 		return ctrl.Result{RequeueAfter: steadyPollInterval}, r.updateStatus(ctx, restore, nil, progress) // The wait becomes Stalled after a grace period.
 	case !r.isResponsible(cluster, restore) || cluster.DeletionTimestamp != nil:
 		return ctrl.Result{}, nil
@@ -111,7 +113,7 @@ func (r *EtcdRestoreReconciler) observeProgress(
 	}
 	progress := activeRestoreProgress(observed)
 	if stalled := findNoProgress(cluster); stalled != nil && observed.Observation.Record.Restore.InProgress() {
-		progress = decision.RestoreStatus{Blocked: true, Reason: reason.NoProgress, Message: stalled.Message}
+		progress = decision.RestoreStatus{Blocked: true, Reason: reason.NoProgress, Message: diagnosis.Read(cluster.Status.Conditions, cluster.Status.Diagnoses, stalled.Type)}
 	}
 	progress.Progress = new(plan.RestoreProgressOf(observed.Desired, observed.Observation))
 	if progress.Blocked {
@@ -131,7 +133,7 @@ func (r *EtcdRestoreReconciler) previewRestore(
 	if preview.NeedsPreviewJob {
 		if err := r.Actor.CreatePreviewJob(ctx, cluster, restore, *observed.RestoreFrom); err != nil {
 			preview.Blocked, preview.Reason = true, reason.RestoreFailed
-			preview.Message = fmt.Sprintf("The dry run cannot read the store: %s. It continues once that is fixed.", observe.DescribeError(err))
+			preview.Message = message.Newf("The dry run cannot read the store: %s. It continues once that is fixed.", observe.DescribeError(err))
 		}
 	}
 	switch {
@@ -158,13 +160,13 @@ func queuedRestoreProgress(observed *observe.Result, cluster *v1alpha1.EtcdClust
 	case cluster.Status.Record.Restore != nil:
 		predecessor = fmt.Sprintf("EtcdRestore %q", cluster.Status.Record.Restore.Name)
 	}
-	progress := decision.RestoreStatus{Reason: reason.WaitingForOtherRestore, Message: predecessor + " of this cluster is carried out first."}
+	progress := decision.RestoreStatus{Reason: reason.WaitingForOtherRestore, Message: message.New(predecessor + " of this cluster is carried out first")}
 	if observed.Restore == nil {
 		return progress
 	}
 	if active := activeRestoreProgress(observed); active.Blocked {
 		progress.Blocked = true
-		progress.Message += fmt.Sprintf(" It is blocked. To go ahead of it, delete that EtcdRestore. Its own message is: %s", active.Message)
+		progress.Message = progress.Message.Note("It is blocked").Join(active.Message.AsNote()).Advise(advice.DeleteRestore.With("restore", observed.Restore.Name))
 	}
 	return progress
 }
@@ -182,12 +184,13 @@ func (r *EtcdRestoreReconciler) updateStatus(
 	}
 	previous := meta.FindStatusCondition(restore.Status.Conditions, v1alpha1.ConditionComplete)
 	if previous == nil || previous.Reason != string(progress.Reason) {
-		log.FromContext(ctx).Info(progress.Message, "condition", v1alpha1.ConditionComplete, "reason", progress.Reason)
+		text := meta.FindStatusCondition(desired.Conditions, v1alpha1.ConditionComplete).Message
+		log.FromContext(ctx).Info(text, "condition", v1alpha1.ConditionComplete, "reason", progress.Reason)
 		var related runtime.Object
 		if cluster != nil {
 			related = cluster
 		}
-		r.recordEvent(restore, related, progress.Blocked, string(progress.Reason), "Restore", progress.Message)
+		r.recordEvent(restore, related, progress.Blocked, string(progress.Reason), "Restore", text)
 	}
 	return nil
 }

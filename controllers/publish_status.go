@@ -15,7 +15,9 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -34,6 +36,7 @@ func (r *EtcdClusterReconciler) updateStatus(
 	ctx context.Context, cluster *v1alpha1.EtcdCluster, observed *observe.Result, d decision.Decision, actionErr error,
 ) error {
 	view := status.View{
+		Namespace: cluster.Namespace, Name: cluster.Name,
 		Generation: cluster.Generation, Desired: observed.Desired, Observation: observed.Observation, Decision: d, Backups: observed.Backups,
 		Selector:    labels.SelectorFromSet(resource.Selector(cluster.Name)).String(),
 		ServiceName: names.ClientService(cluster.Name), OldNamesProblem: observed.OldNames.Problem,
@@ -152,10 +155,15 @@ func (r *EtcdClusterReconciler) leaveToOtherOperator(cluster *v1alpha1.EtcdClust
 	previous := r.clusters.of(cluster)
 	r.forgetCluster(client.ObjectKeyFromObject(cluster))
 	kept := r.clusters.of(cluster)
-	kept.otherOperatorMessage, kept.lastWritten = d.Message, previous.lastWritten // The cache may not show the handover yet.
-	if previous.otherOperatorMessage != d.Message {
-		r.recordEvent(cluster, nil, false, string(d.Reason), "StandBack", d.Message)
+	kept.otherOperatorMessage, kept.lastWritten = printFor(cluster, d.Message), previous.lastWritten // The cache may not show the handover yet.
+	if previous.otherOperatorMessage != kept.otherOperatorMessage {
+		r.recordEvent(cluster, nil, false, string(d.Reason), "StandBack", kept.otherOperatorMessage)
 	}
+}
+
+// printFor returns the text of a message about a cluster, for an Event or the log.
+func printFor(cluster *v1alpha1.EtcdCluster, m message.Message) string {
+	return m.In(advice.Scope{Namespace: cluster.Namespace, Cluster: cluster.Name}).String()
 }
 
 // actionTargetPod returns the pod of the action's member. It returns nil unless the action targets exactly one member

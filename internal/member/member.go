@@ -57,7 +57,7 @@ func New(config server.Config, log *zap.Logger, level zap.AtomicLevel) (*Member,
 	}
 	agentLog := log.Named("member").With(zap.String("cluster", config.Cluster), zap.String("member", string(config.Name)))
 	m.Handler = control.New(config, agentLog, withTap(log.Named("etcd"), m.inspectEtcdLog), m)
-	m.SetState(memberapi.StateStarting, "", readingMessage)
+	m.SetState(memberapi.StateStarting, "", readingMessage, "")
 	return m, nil
 }
 

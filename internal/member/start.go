@@ -10,6 +10,7 @@ import (
 
 	"go.uber.org/zap"
 
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/boot"
 	"github.com/quorate/quorate/internal/member/control"
@@ -50,7 +51,7 @@ func (m *Member) Boot() error {
 	}
 	record, err := m.Layout.UpdateRecord(disk, decision.Loss)
 	if err != nil {
-		decision = boot.Refusal(memberapi.ReasonVolumeUnusable, "The volume cannot be written: %v. Repair the volume.", err)
+		decision = boot.Refusal(memberapi.ReasonVolumeUnusable, advice.CheckDisk, "The volume cannot be written: %v.", err)
 	}
 	m.UpdateView(func(v *control.View) {
 		v.Contents = disk.Contents()
@@ -61,7 +62,7 @@ func (m *Member) Boot() error {
 	m.SetStoppedPositions(disk.WAL, disk.Database)
 	level, err := m.Config.LogLevel() // also validates etcd's settings before etcd starts
 	if err != nil && decision.Action != boot.Refuse && decision.Action != boot.StayRemoved {
-		decision = boot.Refusal(memberapi.ReasonBadConfig, "%v. Correct spec.etcd.", err)
+		decision = boot.Refusal(memberapi.ReasonBadConfig, advice.CorrectSpec, "%v.", err)
 	}
 	if err == nil {
 		m.logLevel.SetLevel(level)
@@ -80,7 +81,7 @@ func (m *Member) ApplyDecision(decision boot.Decision) error {
 	if decision.Action == boot.StartExisting {
 		return m.startEtcd()
 	}
-	m.SetState(stateByAction[decision.Action], decision.Reason, decision.Message)
+	m.SetState(stateByAction[decision.Action], decision.Reason, decision.Message, decision.Advice)
 	switch {
 	case decision.Action == boot.BecomeSurvivor:
 		return m.becomeSurvivor()
@@ -108,7 +109,7 @@ func (m *Member) retryBoot() error {
 
 // startEtcd runs etcd on the existing data. An error exits the process, and the next process counts it as a crash.
 func (m *Member) startEtcd() error {
-	m.SetState(memberapi.StateStarting, "", "etcd is starting and has not joined its cluster yet.")
+	m.SetState(memberapi.StateStarting, "", "etcd is starting and has not joined its cluster yet.", "")
 	if record := m.View().Record; !record.HadData { // must be durable before etcd can vote or acknowledge entries
 		record.HadData = true
 		if err := m.WriteRecord(record); err != nil {

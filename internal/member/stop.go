@@ -27,7 +27,7 @@ const (
 // etcd. The readiness probe already fails at this point.
 func (m *Member) stop() error {
 	v := m.View()
-	m.SetState(memberapi.StateStopping, "", "The pod was told to stop.")
+	m.SetState(memberapi.StateStopping, "", "The pod was told to stop.", "")
 	if v.Server == nil {
 		if v.Reason == memberapi.ReasonCrashed || v.Reason == memberapi.ReasonApplyCrashed {
 			m.recordCleanStop() // the cause may be fixed, so the next pod should start etcd immediately

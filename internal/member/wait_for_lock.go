@@ -7,6 +7,7 @@ import (
 
 	"go.uber.org/zap"
 
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/member/control"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/volume"
@@ -27,7 +28,7 @@ func (m *Member) waitForLock() error {
 		lock, err := m.Layout.Lock()
 		if err == nil {
 			m.lock.Store(lock)
-			m.UpdateView(func(v *control.View) { v.Message = readingMessage })
+			m.UpdateView(func(v *control.View) { v.Message, v.Advice = readingMessage, "" })
 			return nil
 		}
 		if !errors.Is(err, volume.ErrInUse) {
@@ -41,7 +42,7 @@ func (m *Member) waitForLock() error {
 			state, reason = memberapi.StateRefused, memberapi.ReasonVolumeUnusable
 		}
 		m.SetState(state, reason, fmt.Sprintf("Another process still uses the volume (%v), such as that of a pod that was deleted by force. "+
-			"The member waits until it ends, and has not looked at the data. If that lasts, end the process on its node, or restart the node.", err))
+			"The member waits until it ends, and has not looked at the data.", err), advice.UnlockVolume.Name)
 		select {
 		case <-time.After(lockPollInterval):
 		case <-m.quit:

@@ -76,7 +76,7 @@ var (
 	// The groups of placeholderPattern are an "=" or a "[" before the placeholder, its name, and the dots of a list.
 	placeholderPattern = regexp.MustCompile(`([=\[]?)\{([a-z][A-Za-z]*)(\.\.\.)?\}`)
 	// plainWordPattern matches what neither a shell nor JSON interprets, and no program takes for a flag.
-	plainWordPattern = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._:/@=+-]{0,299}$`)
+	plainWordPattern = regexp.MustCompile(`^[A-Za-z0-9./][A-Za-z0-9._:/@=+-]{0,299}$`)
 	wordStartPattern = regexp.MustCompile(`([a-z])([A-Z])`)
 )
 

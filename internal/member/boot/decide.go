@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/volume"
@@ -16,7 +17,9 @@ import (
 type Decision struct {
 	Action  Action
 	Reason  memberapi.Reason // set if Action is Refuse
-	Message string           // cause and next step; empty for StartExisting
+	Message string           // the cause; empty for StartExisting
+	// Advice names the next step, or is empty if there is none for a user. See memberapi.Report.
+	Advice string
 	// Loss is the reason why the data appears to be permanently lost, or empty if it does not.
 	Loss memberapi.Reason
 }
@@ -42,7 +45,7 @@ const (
 // Decisions that the handlers of control requests use too.
 var (
 	EmptyVolume = Decision{Action: Wait, Message: "The volume is empty, so etcd has not started."}
-	Removed     = Decision{Action: StayRemoved, Message: "The cluster has removed this member and its ID never comes back. Delete the pod and its volume."}
+	Removed     = Decision{Action: StayRemoved, Message: "The cluster has removed this member and its ID never comes back."}
 	Halted      = Decision{Action: StayHalted, Message: "etcd was stopped to recover the cluster from a surviving member, and waits for the operator's decision."}
 	Survivor    = Decision{Action: BecomeSurvivor, Message: "The member is becoming a cluster of its own."}
 )
@@ -76,27 +79,21 @@ func evaluateDisk(d volume.Disk) Decision {
 	case d.AccessError != "":
 		return RefuseUnusable(d.AccessError)
 	case d.RecordError != "":
-		return Refusal(memberapi.ReasonVolumeUnusable,
-			"The volume's identity cannot be read: %s. Repair the volume.", d.RecordError)
+		return Refusal(memberapi.ReasonVolumeUnusable, advice.CheckDisk, "The volume's identity cannot be read: %s.", d.RecordError)
 	case d.IsCopy():
-		return Refusal(memberapi.ReasonCopiedVolume,
-			"This volume is a copy of the volume of another pod, %s. etcd would join the cluster of that pod, so it does not start. "+
-				"To use the data, make a new cluster of it (https://github.com/quorate/quorate/blob/main/docs/restore.md#from-a-copied-volume).", d.Owner)
+		return Refusal(memberapi.ReasonCopiedVolume, advice.UseCopy,
+			"This volume is a copy of the volume of another pod, %s. etcd would join the cluster of that pod, so it does not start.", d.Owner)
 	case d.Removed:
 		return Removed
 	}
 	switch contents := d.Contents(); {
 	case contents == memberapi.ContentsData && authorization == nil:
-		return Refusal(memberapi.ReasonNotAuthorized,
-			"The volume holds etcd data%s that was never authorized for it. "+
-				"To use it, make a new cluster of it under another name (https://github.com/quorate/quorate/blob/main/docs/restore.md#from-a-copied-volume). "+
-				"Only if nobody needs it, delete the PVC and the pod: the member gets a new volume.", describeOwner(d.WAL))
+		return Refusal(memberapi.ReasonNotAuthorized, advice.DiscardVolume, "The volume holds etcd data%s that was never authorized for it.", describeOwner(d.WAL))
 	case contents == memberapi.ContentsData:
 		return decideOnData(d, *authorization)
 	case authorization == nil && d.ForeignDir != "":
-		return Refusal(memberapi.ReasonNotAuthorized,
-			"The volume has data of something else, in the folder %s. It would be deleted with this member one day, so no member starts here. "+
-				"Give the EtcdCluster another name. Or, only if nobody needs that data, delete the PVC and the pod: the member gets a new volume.", d.ForeignDir)
+		return Refusal(memberapi.ReasonNotAuthorized, advice.RenameCluster,
+			"The volume has data of something else, in the folder %s. It would be deleted with this member one day, so no member starts here.", d.ForeignDir)
 	case authorization == nil:
 		return EmptyVolume
 	case volume.IsJoin(*authorization) && !d.HadData:
@@ -122,9 +119,8 @@ func decideOnData(d volume.Disk, authorization memberapi.Authorization) Decision
 	hasIdentity := wal.ClusterID != 0 || wal.MemberID != 0
 	switch {
 	case hasIdentity && (wal.ClusterID != authorization.ClusterID || wal.MemberID != authorization.MemberID):
-		return Refusal(memberapi.ReasonForeignData,
-			"The volume holds the data%s, and was authorized as member %s of cluster %s. "+
-				"Give the pod its own volume back.", describeOwner(wal), authorization.MemberID, authorization.ClusterID)
+		return Refusal(memberapi.ReasonForeignData, advice.ReturnVolume,
+			"The volume holds the data%s, and was authorized as member %s of cluster %s.", describeOwner(wal), authorization.MemberID, authorization.ClusterID)
 	case checkDataVersion(d) != nil:
 		return *checkDataVersion(d)
 	case wal.Condition == volume.Absent:
@@ -170,13 +166,12 @@ func decideOnIntactData(d volume.Disk) Decision {
 	case d.Crashes >= volume.MaxCrashes-1 && d.Space.IsFull(): // saves the last attempt until there is space
 		return refuseFull("etcd crashed, last: " + crashCause(d.LastError))
 	case d.ApplyCrashes >= volume.MaxCrashes: // not retried, because a restore may be reading the database
-		return Refusal(memberapi.ReasonApplyCrashed,
-			"etcd crashed %d times in a row while applying its log after index %d; last: %s. To try again, delete the pod.",
+		return Refusal(memberapi.ReasonApplyCrashed, advice.RestartPod,
+			"etcd crashed %d times in a row while applying its log after index %d; last: %s. It is not started again in this pod.",
 			d.ApplyCrashes, d.Database.Applied, d.ApplyPanic)
 	case d.Crashes >= volume.MaxCrashes && d.ApplyCrashes == 0:
-		return Refusal(memberapi.ReasonCrashed,
-			"etcd crashed %d times in a row; last: %s. A check of its database found no damage. It is started again every %s. "+
-				"If you can fix the cause, then delete the pod to start it at once.",
+		return Refusal(memberapi.ReasonCrashed, advice.RestartPod,
+			"etcd crashed %d times in a row; last: %s. A check of its database found no damage. It is started again every %s.",
 			d.Crashes, crashCause(d.LastError), CrashRetryInterval)
 	case d.Survivor != nil && d.ForkShortfall > 0:
 		return RefuseFork(d.ForkShortfall)
@@ -193,12 +188,12 @@ func checkDataVersion(d volume.Disk) *Decision {
 	var refusal Decision
 	switch {
 	case db.IsTooNew(d.Binary):
-		refusal = Refusal(memberapi.ReasonNewerData,
-			"The data was written by etcd %s and this pod runs %s. Set spec.version to that release line or newer.",
+		refusal = Refusal(memberapi.ReasonNewerData, advice.ChangeVersion,
+			"The data was written by etcd %s and this pod runs %s, which is too old to read it.",
 			db.WrittenBy().Line(), d.Binary)
 	case db.IsTooOld(d.Binary):
-		refusal = Refusal(memberapi.ReasonOlderData,
-			"The data was written by etcd %s, which etcd %s does not read. Set spec.version to a release of %s first, and continue when every member runs it.",
+		refusal = Refusal(memberapi.ReasonOlderData, advice.ChangeVersion,
+			"The data was written by etcd %s, which etcd %s does not read. Every member must run etcd %s first.",
 			db.Cluster.Line(), d.Binary, etcd.Version{Major: db.Cluster.Major, Minor: db.Cluster.Minor + 1}.Line())
 	default:
 		return nil
@@ -208,9 +203,8 @@ func checkDataVersion(d volume.Disk) *Decision {
 
 // RefuseUnknownFormat returns the refusal for a volume in a format that this build does not know.
 func RefuseUnknownFormat(cause string) Decision {
-	return Refusal(memberapi.ReasonUnknownVolumeFormat,
-		"Another version of Quorate wrote this volume: %s. The volume is left unchanged. "+
-			"Install the version of Quorate that wrote it, then delete this pod.", cause)
+	return Refusal(memberapi.ReasonUnknownVolumeFormat, advice.ReinstallQuorate,
+		"Another version of Quorate wrote this volume: %s. The volume is left unchanged.", cause)
 }
 
 // RefuseUnusable returns the refusal for a volume that cannot be read or written, with advice that fits the cause.
@@ -219,33 +213,30 @@ func RefuseUnusable(cause string) Decision {
 		return refuseFull(cause)
 	}
 	if strings.HasSuffix(cause, syscall.EACCES.Error()) {
-		return Refusal(memberapi.ReasonVolumeUnusable, "User %d cannot use the volume: %s. Kubernetes does not apply the pod's fsGroup to hostPath "+
-			"and NFS volumes. Use another StorageClass, such as local-path on minikube with several nodes. The steps are in "+
-			"https://github.com/quorate/quorate/blob/main/docs/volumes.md#permission-denied.",
-			syscall.Geteuid(), cause)
+		return Refusal(memberapi.ReasonVolumeUnusable, advice.FixVolumePermission,
+			"User %d cannot use the volume: %s. Kubernetes does not apply the pod's fsGroup to hostPath and NFS volumes.", syscall.Geteuid(), cause)
 	}
-	return Refusal(memberapi.ReasonVolumeUnusable, "The volume cannot be used: %s. Repair the volume.", cause)
+	return Refusal(memberapi.ReasonVolumeUnusable, advice.CheckDisk, "The volume cannot be used: %s.", cause)
 }
 
 // RefuseFork returns the refusal for a survivor whose volume lacks this many bytes for a new log.
 func RefuseFork(shortfall int64) Decision {
-	return Refusal(memberapi.ReasonVolumeUnusable, "The volume needs %d MiB more free space, because the recovery writes a new log. "+
-		"Raise spec.storage.size. If the volume is a directory on the node's disk, free space there instead.", shortfall>>20+1)
+	return Refusal(memberapi.ReasonVolumeUnusable, advice.ExpandVolumes,
+		"The volume needs %d MiB more free space, because the recovery writes a new log.", shortfall>>20+1)
 }
 
 func refuseFull(cause string) Decision {
-	return Refusal(memberapi.ReasonVolumeUnusable, "The volume is full: %s. Raise spec.storage.size. "+
-		"If the volume is a directory on the node's disk, free space there instead. The member then starts by itself.", cause)
+	return Refusal(memberapi.ReasonVolumeUnusable, advice.ExpandVolumes, "The volume is full: %s. The member starts by itself once there is space.", cause)
 }
 
-// Refusal returns a decision not to start. The message should give the cause and the next step.
-func Refusal(reason memberapi.Reason, format string, args ...any) Decision {
-	return Decision{Action: Refuse, Reason: reason, Message: fmt.Sprintf(format, args...)}
+// Refusal returns a decision not to start. The message gives the cause, and next is what a user can do.
+func Refusal(reason memberapi.Reason, next advice.Advice, format string, args ...any) Decision {
+	return Decision{Action: Refuse, Reason: reason, Advice: next.Name, Message: fmt.Sprintf(format, args...)}
 }
 
 // refuseAsLost returns a refusal for data that appears to be permanently lost.
 func refuseAsLost(reason memberapi.Reason, format string, args ...any) Decision {
-	refusal := Refusal(reason, format, args...)
+	refusal := Refusal(reason, advice.Advice{}, format, args...)
 	refusal.Loss = reason
 	return refusal
 }

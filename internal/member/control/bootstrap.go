@@ -9,6 +9,7 @@ import (
 
 	"go.uber.org/zap"
 
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/member/boot"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
@@ -63,7 +64,7 @@ func (h *Handler) authorizeAndStart(
 	if authorization.Restored == nil {
 		h.Snapshot.Remove(h.Log)
 	} else {
-		h.SetState(memberapi.StateStarting, "", "The snapshot is being restored.")
+		h.SetState(memberapi.StateStarting, "", "The snapshot is being restored.", "")
 	}
 	h.Log.Info("authorized", zap.Stringer("clusterID", authorization.ClusterID), zap.Stringer("memberID", authorization.MemberID),
 		zap.Int("members", len(authorization.Members)), zap.Bool("learner", volume.IsJoin(authorization)), zap.Any("restored", authorization.Restored),
@@ -74,7 +75,7 @@ func (h *Handler) authorizeAndStart(
 			return h.Lifecycle.ApplyDecision(boot.Decision{Action: boot.Wait,
 				Message: fmt.Sprintf("The snapshot cannot be restored: %v. It is deleted, and has to be brought again.", err)})
 		} else if err != nil {
-			return h.Lifecycle.ApplyDecision(boot.Refusal(memberapi.ReasonVolumeUnusable, "The first data cannot be written: %v. Repair the volume.", err))
+			return h.Lifecycle.ApplyDecision(boot.Refusal(memberapi.ReasonVolumeUnusable, advice.CheckDisk, "The first data cannot be written: %v.", err))
 		}
 		h.Log.Info("first data is written", zap.Duration("took", time.Since(startTime)))
 		return h.Lifecycle.ApplyDecision(boot.Decision{Action: boot.StartExisting})

@@ -93,7 +93,7 @@ func (h *Handler) forceNewCluster(req memberapi.ForceNewClusterRequest) (followU
 	if err := h.WriteRecord(record); err != nil {
 		return nil, memberapi.Refuse(memberapi.ReasonVolumeUnusable, "The grant cannot be recorded: %v. Repair the volume.", err)
 	}
-	h.SetState(memberapi.StateStarting, "", boot.Survivor.Message)
+	h.SetState(memberapi.StateStarting, "", boot.Survivor.Message, "")
 	return func() error { return h.Lifecycle.ApplyDecision(boot.Survivor) }, nil
 }
 

@@ -63,6 +63,7 @@ type View struct {
 	State    memberapi.State
 	Reason   memberapi.Reason
 	Message  string
+	Advice   string        // see memberapi.Report
 	Record   volume.Record // content of volume.json
 	Contents memberapi.Contents
 	Server   *server.Server         // nil unless etcd runs
@@ -89,13 +90,13 @@ func (h *Handler) UpdateView(f func(*View)) {
 	h.mu.Unlock()
 	if before.State != after.State || before.Reason != after.Reason {
 		h.Log.Info("state changed", zap.String("from", string(before.State)), zap.String("to", string(after.State)),
-			zap.String("reason", string(after.Reason)), zap.String("message", after.Message))
+			zap.String("reason", string(after.Reason)), zap.String("message", after.Message), zap.String("advice", after.Advice))
 	}
 }
 
-// SetState sets the reported state, reason and message.
-func (h *Handler) SetState(state memberapi.State, reason memberapi.Reason, message string) {
-	h.UpdateView(func(v *View) { v.State, v.Reason, v.Message = state, reason, message })
+// SetState sets the reported state, reason and message, and the name of the advice.
+func (h *Handler) SetState(state memberapi.State, reason memberapi.Reason, message, adviceName string) {
+	h.UpdateView(func(v *View) { v.State, v.Reason, v.Message, v.Advice = state, reason, message, adviceName })
 }
 
 // WriteRecord persists the record and then updates the view.

@@ -19,7 +19,7 @@ func (h *Handler) Report() memberapi.Report {
 	}
 	record := v.Record
 	r := memberapi.Report{
-		Member: h.Config.Name, State: v.State, Reason: v.Reason, Message: v.Message,
+		Member: h.Config.Name, State: v.State, Reason: v.Reason, Message: v.Message, Advice: v.Advice,
 		Confirmed: record.SuspectedLoss != nil && record.SuspectedLoss.Reason == v.Reason,
 		Volume: memberapi.Volume{
 			ID: record.ID, Contents: v.Contents, EmptyStarts: record.EmptyStarts, RestartWouldCount: record.RestartWouldCount(volume.CurrentUptime()),

@@ -132,7 +132,7 @@ func CheckUpgrade(ctx context.Context, s *etcdserver.EtcdServer, target string) 
 	case err != nil:
 		return fmt.Sprintf("Whether there is data of etcd's v2 API cannot be found out: %v.", err)
 	case !onlyMetadata:
-		return "The member holds data of etcd's v2 API, on which etcd 3.6 does not start. Move it to the v3 API (etcd's guide for 3.5 says how), or delete it."
+		return "The member holds data of etcd's v2 API, on which etcd 3.6 does not start."
 	default:
 		return ""
 	}

@@ -119,6 +119,8 @@ type Report struct {
 	State   State           `json:"state"`
 	Reason  Reason          `json:"reason,omitempty"`
 	Message string          `json:"message,omitempty"`
+	// Advice names the entry of the catalog that ends the state in Message. The operator builds its text and its command.
+	Advice string `json:"advice,omitempty"`
 	// Confirmed is true if an earlier start of the pod or its container found the same Reason. A corrupt WAL, a
 	// corrupt database or missing data is evidence of data loss only when it is confirmed.
 	Confirmed bool   `json:"confirmed,omitempty"`

@@ -20,7 +20,8 @@ type PrepareRequest struct {
 type UpgradePreparation struct {
 	To    string           `json:"to"`
 	State PreparationState `json:"state"`
-	// Message gives the cause and the next step if State is PreparationBlocked.
+	// Message gives the cause if State is PreparationBlocked, and Advice names the next step as in Report.
+	Advice  string `json:"advice,omitempty"`
 	Message string `json:"message,omitempty"`
 }
 

@@ -2,12 +2,15 @@ package server
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
+	"syscall"
 	"time"
 
 	"go.uber.org/zap"
 
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/volume"
@@ -71,11 +74,11 @@ func (p *Preparation) Cancel() {
 }
 
 // setStatus records the state of a preparation, unless it was canceled.
-func (p *Preparation) setStatus(ctx context.Context, state memberapi.PreparationState, message, snapshotTarget string) {
+func (p *Preparation) setStatus(ctx context.Context, state memberapi.PreparationState, message, adviceName, snapshotTarget string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if ctx.Err() == nil {
-		p.status.State, p.status.Message, p.snapshotTarget = state, message, snapshotTarget
+		p.status.State, p.status.Message, p.status.Advice, p.snapshotTarget = state, message, adviceName, snapshotTarget
 	}
 }
 
@@ -83,14 +86,14 @@ func (p *Preparation) setStatus(ctx context.Context, state memberapi.Preparation
 func (p *Preparation) runUntilReady(ctx context.Context, s *Server, target string, log *zap.Logger) {
 	l := volume.Layout(s.config.Dir)
 	for {
-		problem := s.prepareOnce(ctx, l, target)
+		problem, next := s.prepareOnce(ctx, l, target)
 		if problem == "" {
 			log.Info("prepared", zap.String("to", target))
-			p.setStatus(ctx, memberapi.PreparationReady, "", target)
+			p.setStatus(ctx, memberapi.PreparationReady, "", "", target)
 			return
 		}
 		log.Info("an upgrade is in question", zap.String("to", target), zap.String("problem", problem))
-		p.setStatus(ctx, memberapi.PreparationBlocked, problem, l.UpgradeSnapshotTarget())
+		p.setStatus(ctx, memberapi.PreparationBlocked, problem, next.Name, l.UpgradeSnapshotTarget())
 		if !s.sleep(ctx, prepareRetryInterval) {
 			return
 		}
@@ -98,12 +101,14 @@ func (p *Preparation) runUntilReady(ctx context.Context, s *Server, target strin
 }
 
 // prepareOnce makes one attempt. It returns a message about the problem that blocks the upgrade, or "" on success.
-func (s *Server) prepareOnce(ctx context.Context, l volume.Layout, target string) string {
+func (s *Server) prepareOnce(ctx context.Context, l volume.Layout, target string) (problem string, next advice.Advice) {
 	if problem := etcdline.CheckUpgrade(ctx, s.Server, target); problem != "" {
-		return problem
+		return problem, advice.RemoveV2Data
 	}
-	if err := s.saveBeforeUpgrade(ctx, l, target); err != nil {
-		return fmt.Sprintf("No snapshot of the database can be kept on the volume: %v.", err)
+	if err := s.saveBeforeUpgrade(ctx, l, target); errors.Is(err, syscall.ENOSPC) {
+		return fmt.Sprintf("The volume has no room for a snapshot of the database: %v.", err), advice.ExpandVolumes
+	} else if err != nil {
+		return fmt.Sprintf("No snapshot of the database can be kept on the volume: %v.", err), advice.CheckDisk
 	}
-	return ""
+	return "", next
 }

@@ -2,9 +2,12 @@ package observe
 
 import (
 	"context"
+	"slices"
+	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/names"
@@ -14,12 +17,11 @@ import (
 
 // desiredMove extracts the inputs of a move from the spec and the annotations.
 func desiredMove(c *v1alpha1.EtcdCluster) state.Move {
-	const maxCommandLength = 500
 	move := state.Move{
 		SourceStopped: bounds.Truncate(c.Annotations[v1alpha1.AnnotationSourceStopped], 40),
 		TargetStopped: bounds.Truncate(c.Annotations[v1alpha1.AnnotationTargetStopped], 40),
-		Command:       bounds.Truncate(c.Annotations[v1alpha1.AnnotationMoveCommand], maxCommandLength),
 	}
+	move.Namespace, move.Arguments = parseMoveCommand(c.Annotations[v1alpha1.AnnotationMoveCommand])
 	if from := resource.MoveSource(c); from != nil {
 		move.Fence = etcd.FenceOf(string(c.UID))
 		for _, id := range from.Replaces {
@@ -27,6 +29,41 @@ func desiredMove(c *v1alpha1.EtcdCluster) state.Move {
 		}
 	}
 	return move
+}
+
+// importFlags are the flags that a printed import command may have. Each takes a value. Others could make the user's plugin
+// run another image, or send credentials elsewhere.
+var importFlags = []string{
+	"--into", "-f", "--external", "--from", "--endpoints", "--pause-limit", "--labels", "--annotations", "--run-as-user",
+	"--etcd-user", "--etcd-password-secret", "--tls-secret", "--context",
+}
+
+// parseMoveCommand returns the namespace and the other arguments of the annotation AnnotationMoveCommand, which anybody who may edit
+// the EtcdCluster can change. A value that is no plain word becomes a placeholder.
+func parseMoveCommand(annotation string) (namespace string, arguments []string) {
+	const maxCommandLength = 500
+	rest, isImport := strings.CutPrefix(bounds.Truncate(annotation, maxCommandLength), "kubectl quorate import ")
+	for words := strings.Fields(rest); isImport && len(words) > 0; words = words[1:] {
+		if !strings.HasPrefix(words[0], "-") {
+			if len(arguments) == 0 && advice.IsPlainWord(words[0]) {
+				arguments = append(arguments, words[0])
+			}
+			continue
+		}
+		flag, value, hasValue := strings.Cut(words[0], "=")
+		if !hasValue && len(words) > 1 {
+			value, words = words[1], words[1:]
+		}
+		if !advice.IsPlainWord(value) {
+			value = "VALUE"
+		}
+		if flag == "-n" || flag == "--namespace" {
+			namespace = value
+		} else if slices.Contains(importFlags, flag) {
+			arguments = append(arguments, flag, value)
+		}
+	}
+	return namespace, arguments
 }
 
 // observeMoveJob stores the state of the Job that copies spec.bootstrap.from in res. The agents report what it has copied.

@@ -87,6 +87,7 @@ func (res *Result) buildRenderInput(sts *appsv1.StatefulSet) resource.LiveState 
 		Replicas:         res.initialReplicas(),
 		Voters:           res.countVoters(),
 		RemovedReadyPods: res.countRemovedPods(),
+		NeedsLargerQuota: state.NewCluster(res.Desired, res.Observation).NeedsLargerQuota(),
 	}
 	p.SmallestCapacity, p.SmallestRequest = res.smallestVolume()
 	for _, m := range res.Observation.Members {

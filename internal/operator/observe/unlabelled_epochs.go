@@ -51,7 +51,7 @@ func (o *Observer) observeUnlabelledEpochs(ctx context.Context, c *v1alpha1.Etcd
 	}
 	pvcs := slices.SortedFunc(maps.Values(found), func(a, b state.EpochPVC) int { return strings.Compare(a.Name, b.Name) })
 	if slices.ContainsFunc(pvcs, func(pvc state.EpochPVC) bool { return pvc.Epoch > resource.Epoch(c) }) {
-		res.Observation.UnlabeledPVCs = state.UnlabeledPVCs{PVCs: pvcs, MissingLabels: strings.ReplaceAll(labels.Set(required).String(), ",", " ")}
+		res.Observation.UnlabeledPVCs = state.UnlabeledPVCs{PVCs: pvcs, MissingLabels: strings.Split(labels.Set(required).String(), ",")}
 	}
 	return nil
 }

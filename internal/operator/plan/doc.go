@@ -34,6 +34,6 @@
 // A function that returns a *Decision returns nil if it does not apply, and its caller then continues. In particular,
 // a function named check* returns nil if the check passes.
 //
-// Apart from its subpackages, the planner imports only api/reason, internal/lib/etcd, internal/member/memberapi and a
+// Apart from its subpackages, the planner imports only api/reason, the advice, a few types of internal/lib and memberapi, and a
 // few packages of the standard library. TestImports enforces this.
 package plan

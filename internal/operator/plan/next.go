@@ -10,13 +10,23 @@ import (
 // decision. It cannot fail. If no rule applies, the outcome is OutcomeSteady.
 func Next(desired state.Desired, observation state.Observation) decision.Decision {
 	c := state.NewCluster(desired, observation)
+	d := decision.WithholdLastResorts(c, applyRules(c))
+	if d.Outcome != decision.OutcomeAct {
+		for _, note := range notes {
+			d = decision.AddNote(c, d, note(c, d))
+		}
+	}
+	return d
+}
+
+func applyRules(c *state.Cluster) decision.Decision {
 	for _, r := range rules {
 		if d := r.decide(c); d != nil && !decision.IsDeferred(c, d) {
 			d.Rule = r.name
-			return addNotes(c, objects.WithOverrides(c, *d))
+			return objects.WithOverrides(c, *d)
 		}
 	}
-	return addNotes(c, reportSteady(c))
+	return reportSteady(c)
 }
 
 // rule is one entry of rules.go.

@@ -4,6 +4,8 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/lifecycle"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -11,22 +13,25 @@ import (
 
 // RestoreRefusal returns the status of an EtcdRestore that state.Observation.JudgeRestore does not allow, and otherwise nil.
 func RestoreRefusal(o *state.Observation, request *state.RestoreRequest) *decision.RestoreStatus {
+	remove := advice.DeleteRestore.With("restore", request.Name).Proven()
+	reapply := advice.ApplyRestoreAgain.With("timeline", o.TimelineToReplace()).Proven()
 	switch o.JudgeRestore(request) {
 	case state.RestoreUndecided:
 		if o.TimelineToReplace() == 0 {
-			return &decision.RestoreStatus{Reason: reason.Forming, Message: lifecycle.NotFormedMessage}
+			return &decision.RestoreStatus{Reason: reason.Forming, Message: lifecycle.AwaitFirstTimeline().Message}
 		}
-		return &decision.RestoreStatus{Reason: reason.Forming, Message: fmt.Sprintf(
-			"The cluster has not formed, and no volume is known to have timeline %s. If those volumes are lost, apply a new EtcdRestore with %s in its spec.",
-			request.ReplacesTimeline, replacesTimelineLine(o))}
+		return &decision.RestoreStatus{Reason: reason.Forming, Message: message.Newf(
+			"The cluster has not formed, and no volume is known to have timeline %s. If those volumes are lost, this EtcdRestore never runs",
+			request.ReplacesTimeline).Advise(reapply)}
 	case state.RestoreWithoutTimeline:
-		return &decision.RestoreStatus{Blocked: true, Reason: reason.TimelineRequired, Message: "This EtcdRestore does not name the timeline that it replaces, " +
-			"so nothing was changed. To replace the data that the cluster has now, add " + replacesTimelineLine(o) + " to its spec."}
+		return &decision.RestoreStatus{Blocked: true, Reason: reason.TimelineRequired, Message: message.New(
+			"This EtcdRestore does not name the timeline that it replaces, so nothing was changed",
+			advice.NameTimeline.With("restore", request.Name, "timeline", o.TimelineToReplace()).Proven())}
 	case state.RestoreOfOtherTimeline:
-		return otherTimelineStatus(o, request)
+		return otherTimelineStatus(o, request, remove, reapply)
 	case state.RestoreUnneeded:
-		return &decision.RestoreStatus{Blocked: true, Failed: true, Reason: reason.QuorumAvailable, Message: "The cluster had a quorum, so no recovery was needed. " +
-			"This EtcdRestore will not run, even if quorum is lost later. Delete it, also from git."}
+		return &decision.RestoreStatus{Blocked: true, Failed: true, Reason: reason.QuorumAvailable, Message: message.New(
+			"The cluster had a quorum, so no recovery was needed. This EtcdRestore will not run, even if quorum is lost later", remove)}
 	default:
 		return nil
 	}
@@ -34,7 +39,7 @@ func RestoreRefusal(o *state.Observation, request *state.RestoreRequest) *decisi
 
 // otherTimelineStatus tells an EtcdRestore that made the current timeline from one that is outdated. A copy of the
 // former is not complete, because it may name another backup than the original.
-func otherTimelineStatus(o *state.Observation, request *state.RestoreRequest) *decision.RestoreStatus {
+func otherTimelineStatus(o *state.Observation, request *state.RestoreRequest, next ...advice.Advice) *decision.RestoreStatus {
 	current := o.KnownTimeline()
 	status := &decision.RestoreStatus{Blocked: true, Failed: true, Reason: reason.TimelineMismatch}
 	cause := fmt.Sprintf("spec.replacesTimeline is %s, but the cluster is on timeline %s.", request.ReplacesTimeline, o.Record.ClusterID)
@@ -50,11 +55,6 @@ func otherTimelineStatus(o *state.Observation, request *state.RestoreRequest) *d
 	default:
 		cause = fmt.Sprintf("An earlier restore has already replaced timeline %s. The cluster is on timeline %s.", request.ReplacesTimeline, current.ID)
 	}
-	status.Message = cause + " This EtcdRestore changes nothing and will not run. Delete it, also from git. To replace the current data, apply a new one."
+	status.Message = message.New(cause, next...).Note("This EtcdRestore changes nothing and will not run")
 	return status
-}
-
-// replacesTimelineLine returns the YAML line that allows a restore. The ID is quoted, because it may look like a number.
-func replacesTimelineLine(o *state.Observation) string {
-	return fmt.Sprintf("replacesTimeline: %q", o.TimelineToReplace().String())
 }

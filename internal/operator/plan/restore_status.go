@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/lifecycle"
 	"github.com/quorate/quorate/internal/operator/plan/objects"
@@ -14,9 +15,9 @@ import (
 // RestoreComplete returns the status of a completed EtcdRestore. originUnchecked adds a warning that the origin of the
 // backup is unknown.
 func RestoreComplete(originUnchecked bool) decision.RestoreStatus {
-	status := decision.RestoreStatus{Complete: true, Reason: reason.Complete, Message: "The cluster serves the restored data."}
+	status := decision.RestoreStatus{Complete: true, Reason: reason.Complete, Message: message.New("The cluster serves the restored data")}
 	if originUnchecked {
-		status.Message += " The origin of the backup was not checked: whoever can write to the store may have made it."
+		status.Message = status.Message.Note("The origin of the backup was not checked: whoever can write to the store may have made it")
 	}
 	return status
 }
@@ -33,8 +34,8 @@ func RestoreStatusOf(desired state.Desired, observation state.Observation, d dec
 		objects.AcquireOwnership(c) != nil, objects.ResolveNameConflicts(c) != nil:
 		return decision.RestoreStatus{Blocked: c.Paused || d.Outcome == decision.OutcomeBlocked, Reason: d.Reason, Message: d.Message}
 	}
-	if problem := lifecycle.RestoreBlocker(c, request); problem != nil {
-		return decision.RestoreStatus{Blocked: !problem.Transient, Reason: problem.Reason, Message: problem.Message}
+	if obstacle := lifecycle.CheckRestoreCanBegin(c, request); obstacle != nil {
+		return obstacle.AsRestoreStatus(c)
 	}
 	return lifecycle.VerificationStatus(c, request)
 }
@@ -45,8 +46,8 @@ func DryRun(desired state.Desired, observation state.Observation) decision.Resto
 	c := state.NewCluster(desired, observation)
 	request, current := c.RestoreRequest, c.TimelineToReplace()
 	if request.ReplacesTimeline != 0 && current != 0 && request.ReplacesTimeline != current {
-		return decision.RestoreStatus{Reason: reason.DryRunBlocked, Message: fmt.Sprintf(
-			"It would do nothing: spec.replacesTimeline is %s, but the cluster is on timeline %s. That field is immutable: apply a new EtcdRestore without it.",
+		return decision.RestoreStatus{Reason: reason.DryRunBlocked, Message: message.Newf(
+			"It would do nothing: spec.replacesTimeline is %s, but the cluster is on timeline %s. That field is immutable, and a dry run does not need it",
 			request.ReplacesTimeline, current)}
 	}
 	describe := lifecycle.BackupDryRun
@@ -56,7 +57,7 @@ func DryRun(desired state.Desired, observation state.Observation) decision.Resto
 	status := describe(c, request)
 	status.PreviewedTimeline = current
 	if status.Reason == reason.DryRun && request.ReplacesTimeline == 0 && !request.FromPlugin {
-		status.Message += " A real restore needs " + replacesTimelineLine(&observation) + " in its spec."
+		status.Message = status.Message.Note(fmt.Sprintf("A real restore needs replacesTimeline: %q in its spec", current.String()))
 	}
 	return status
 }

@@ -40,6 +40,8 @@ type LiveState struct {
 	ImageRecord *v1alpha1.MemberImageRecord
 	// Archived is true if a schedule archives the cluster.
 	Archived bool
+	// NeedsLargerQuota is the result of state.Cluster.NeedsLargerQuota.
+	NeedsLargerQuota bool
 	// Restart is the number of the last requested restart. See NextRestartRecord.
 	Restart int64
 	// Replicas is the replica count for a new StatefulSet. An existing StatefulSet keeps its count, which only the
@@ -144,10 +146,11 @@ func (r Renderer) renderPodTemplate(want *appsv1.StatefulSet, in Inputs, p LiveS
 	}
 	out.Pods = make([]PodDifference, len(p.Pods))
 	if p.Formed {
+		mayKeepQuota := spec.Etcd.QuotaBackend == nil && !p.NeedsLargerQuota // Nobody has asked for a larger default, or needs it.
 		for i, pod := range p.Pods {
-			out.Pods[i] = r.diffPod(pod, spec, desired)
+			out.Pods[i] = r.diffPod(pod, spec, desired, mayKeepQuota)
 		}
-		if current := p.currentRestartInputs(hashJSON(desired)); current != nil && !current.satisfies(desired, spec) {
+		if current := p.currentRestartInputs(hashJSON(desired)); current != nil && !current.satisfies(desired, mayKeepQuota) {
 			out.Changes, out.NextStatefulSet = diffInputs(*current, desired), withPodTemplate(want, allowed)
 			in.Cluster, in.Restart = current.applyTo(in.Cluster), current.Restart
 			allowed = r.withImage(in, kept)

@@ -36,18 +36,18 @@ func readRestartInputs(annotations map[string]string) *restartInputs {
 	return in
 }
 
-// satisfies reports whether a member with these inputs needs no restart for the desired ones. A larger default quota
-// does not count as a change: the user did not request it, and it takes effect at the next restart.
-func (in restartInputs) satisfies(desired restartInputs, spec v1alpha1.EtcdClusterSpec) bool {
-	if spec.Etcd.QuotaBackend == nil && in.QuotaBytes < desired.QuotaBytes {
+// satisfies reports whether a member with these inputs needs no restart for the desired ones. If mayKeepQuota is true, a larger
+// quota does not count as a change, and takes effect at the next restart.
+func (in restartInputs) satisfies(desired restartInputs, mayKeepQuota bool) bool {
+	if mayKeepQuota && in.QuotaBytes < desired.QuotaBytes {
 		in.QuotaBytes = desired.QuotaBytes
 	}
 	return hashJSON(in) == hashJSON(desired)
 }
 
 // diffPod returns how a pod differs from the spec. Changes that require a restart take precedence.
-func (r Renderer) diffPod(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec, desired restartInputs) PodDifference {
-	d := PodDifference{RestartChanges: describeRestartChanges(pod, spec, desired)}
+func (r Renderer) diffPod(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec, desired restartInputs, mayKeepQuota bool) PodDifference {
+	d := PodDifference{RestartChanges: describeRestartChanges(pod, desired, mayKeepQuota)}
 	inPlaceChanges, restartReason := r.diffInPlaceInputs(pod, spec)
 	pending, infeasible := describePendingResize(pod)
 	switch {
@@ -65,7 +65,7 @@ func (r Renderer) diffPod(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec, desire
 }
 
 // describeRestartChanges describes the desired inputs that a pod lacks. It returns "" if the pod needs no restart.
-func describeRestartChanges(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec, desired restartInputs) string {
+func describeRestartChanges(pod *corev1.Pod, desired restartInputs, mayKeepQuota bool) string {
 	hash := pod.Annotations[AnnotationConfigHash]
 	if hash == "" || hash == hashJSON(desired) {
 		return ""
@@ -74,7 +74,7 @@ func describeRestartChanges(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec, desi
 	if have == nil {
 		return "what it was started with cannot be told any more"
 	}
-	if have.satisfies(desired, spec) {
+	if have.satisfies(desired, mayKeepQuota) {
 		return ""
 	}
 	return diffInputs(*have, desired).String()

@@ -9,6 +9,8 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
@@ -24,19 +26,19 @@ func certificatesValidCondition(v View) metav1.Condition {
 	}
 	switch {
 	case v.Observation.HasLostCA():
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.CertificateAuthorityLost), describeLostCAs(certs)
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.CertificateAuthorityLost), v.printer.Print(describeLostCAs(certs))
 	case len(certs.ExternalProblems) > 0:
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(certs.ExternalProblems[0].Reason), certs.ExternalProblemsMessage()
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(certs.ExternalProblems[0].Reason), v.printer.Print(certs.ExternalProblemsMessage())
 	case len(certs.Problems) > 0 && len(certs.SecretsToIssue) == 0: // A Secret that is about to be reissued is not reported as invalid.
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.SecretInvalid), strings.Join(certs.Problems, "; ")
 	case len(certs.SecretsToIssue) > 0 || len(certs.LostCAs) > 0:
-		reason, message := v.describeIssuance()
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason), message
+		reason, text := v.describeIssuance()
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason), text
 	case certs.Rotation != nil && certs.Rotation.GracePeriodEnd != "":
-		c.Reason, c.Message = string(reason.RotatingCertificateAuthorities), validMessage+". "+describeRotation(*certs.Rotation)
+		c.Reason, c.Message = string(reason.RotatingCertificateAuthorities), v.printer.Print(message.New(validMessage).Join(describeRotation(*certs.Rotation)))
 	case certs.IssuerSwitchTime != "":
-		c.Message = validMessage + fmt.Sprintf(". From %s members use certificates of the issuer in spec.tls.issuerRef. "+
-			"Before that, clients must load ca.crt from their Secret again: it has the issuer's authority beside the old one.", certs.IssuerSwitchTime)
+		c.Message = v.printer.Print(message.New(validMessage, advice.ReloadClientSecrets.With("time", certs.IssuerSwitchTime)).Note(fmt.Sprintf(
+			"From %s members use certificates of the issuer in spec.tls.issuerRef. The clients' Secret has its CA beside the old one", certs.IssuerSwitchTime)))
 	case certs.EarliestExpiry == "":
 		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, string(v.Decision.Reason), "The certificates have not been checked yet."
 	case certs.UsesSecretRefs:
@@ -71,12 +73,12 @@ func (v View) describePendingCertificates() string {
 }
 
 // describeLostCAs names the lost CAs, and the rotation that replaces them if one is in progress.
-func describeLostCAs(certs state.Certificates) string {
-	if r := certs.Rotation; r != nil && (r.Stage == state.RotationAnnounced || r.Stage == state.RotationRetiring) {
-		return fmt.Sprintf("The old certificate authority of Secret %s was lost. %s This condition is True again when the replacement is complete, or earlier.",
-			list.JoinQuoted(certs.LostCAs), describeRotation(*r))
+func describeLostCAs(certs state.Certificates) message.Message {
+	if r := certs.Rotation; r.InProgress() {
+		return message.Newf("The old certificate authority of Secret %s was lost", list.JoinQuoted(certs.LostCAs)).Join(describeRotation(*r)).
+			Note("This condition is True again when the replacement is complete, or earlier")
 	}
-	return unusableCAMessage(certs) + ". See condition Ready."
+	return message.New(unusableCAMessage(certs)).Note("See condition Ready")
 }
 
 func unusableCAMessage(certs state.Certificates) string {
@@ -84,16 +86,15 @@ func unusableCAMessage(certs state.Certificates) string {
 }
 
 // describeRotation describes a CA rotation in progress, including the deadline for clients if there is one.
-func describeRotation(r state.Rotation) string {
-	message := fmt.Sprintf("The certificate authorities are being replaced (rotate-ca=%s).", r.Name)
+func describeRotation(r state.Rotation) message.Message {
+	m := message.Newf("The certificate authorities are being replaced (rotate-ca=%s)", r.Name)
+	reload := advice.ReloadClientSecrets.With("time", r.GracePeriodEnd)
 	switch {
 	case r.GracePeriodEnd == "":
-		return message
+		return m
 	case r.Stage == state.RotationRetiring:
-		return fmt.Sprintf("%s Clients must load the certificate from their Secret again before %s: the new authority has signed it. "+
-			"After that time the old authorities are not trusted. To wait less, lower spec.tls.caGracePeriod.", message, r.GracePeriodEnd)
+		return m.Note(fmt.Sprintf("The clients' Secrets have a certificate of the new CA. After %s the old CAs are not trusted", r.GracePeriodEnd)).Advise(reload)
 	default:
-		return fmt.Sprintf("%s Clients must load ca.crt from their Secret again before %s: it has the new authorities beside the old ones. "+
-			"After that time the new ones sign. To wait less, lower spec.tls.caGracePeriod.", message, r.GracePeriodEnd)
+		return m.Note(fmt.Sprintf("ca.crt in the clients' Secrets has the new CAs beside the old ones. After %s the new ones sign", r.GracePeriodEnd)).Advise(reload)
 	}
 }

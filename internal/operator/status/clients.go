@@ -11,7 +11,9 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -48,8 +50,8 @@ func mergePlaintextClients(o *state.Observation) (clients []v1alpha1.PlaintextCl
 	return clients[:min(len(clients), memberapi.MaxPlaintextUsers)]
 }
 
-// describePlaintext returns "" only if neither the spec nor a running member allows plaintext.
-func describePlaintext(v View) string {
+// describePlaintext is empty only if neither the spec nor a running member allows plaintext.
+func describePlaintext(v View) message.Message {
 	policy, isAuthOff := v.Desired.Plaintext, false
 	for _, e := range listRunningEtcds(&v.Observation) {
 		if policy == "" || e.Clients.Policy == memberapi.PlaintextAnonymous {
@@ -60,10 +62,9 @@ func describePlaintext(v View) string {
 	var risk string
 	switch {
 	case policy == "":
-		return ""
+		return message.Message{}
 	case policy == memberapi.PlaintextWithPassword && isAuthOff:
-		return "spec.tls.plaintext is WithPassword, but authentication is off, so clients without TLS are refused. " +
-			"Set spec.auth.mode to Enabled, or spec.tls.plaintext to Never."
+		return message.New("spec.tls.plaintext is WithPassword, but authentication is off, so clients without TLS are refused", advice.EnableAuth, advice.ClosePlaintext)
 	case policy == memberapi.PlaintextWithPassword:
 		risk = "Port 2379 also serves clients without TLS. Their passwords and data cross the network unencrypted."
 	case isAuthOff:
@@ -74,11 +75,11 @@ func describePlaintext(v View) string {
 	clients := list.Map(mergePlaintextClients(&v.Observation), func(c v1alpha1.PlaintextClient) string { return describeClient(c.User, c.Addresses...) })
 	switch {
 	case v.Desired.Plaintext == "":
-		return risk + " That ends once all members have restarted with spec.tls.plaintext: Never."
+		return message.New(risk).Note("That ends once all members have restarted with spec.tls.plaintext: Never")
 	case len(clients) == 0:
-		return risk + " No such client has sent a request recently. To close it, set spec.tls.plaintext to Never."
+		return message.New(risk, advice.ClosePlaintext).Note("No such client has sent a request recently")
 	default:
-		return fmt.Sprintf("%s In use by %s. Once they use TLS, set spec.tls.plaintext to Never.", risk, joinClients(clients))
+		return message.New(risk, advice.ClosePlaintext).Note("In use by " + joinClients(clients))
 	}
 }
 
@@ -91,14 +92,10 @@ func clientCertificateCondition(v View) (metav1.Condition, bool) {
 		}
 		return fmt.Sprintf("%s, whose certificate %s %s", describeClient(c.User, c.Address), verb, time.Unix(c.NotAfter, 0).UTC().Format(time.RFC3339))
 	})
-	next := "Restart these clients, so that they read their Secrets again. To need that less often, give each an EtcdUser with a long spec.validity."
-	if v.Observation.Certificates.UsesSecretRefs {
-		next = "Renew these certificates, and restart the clients."
-	}
 	return metav1.Condition{
 		Type: v1alpha1.ConditionClientCertificateExpiring, Status: metav1.ConditionTrue, Reason: string(reason.ClientCertificateNotRenewed),
-		Message: fmt.Sprintf("Clients still present a certificate that is past its renewal: %s. After the expiry, they cannot reconnect. %s",
-			joinClients(clients), next),
+		Message: v.printer.Print(message.Newf("Clients still present a certificate that is past its renewal: %s. After the expiry, they cannot reconnect",
+			joinClients(clients)).Advise(advice.RestartClients)),
 	}, len(clients) > 0
 }
 

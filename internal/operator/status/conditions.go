@@ -3,14 +3,15 @@ package status
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -100,14 +101,14 @@ func (v View) isPVCUpToDate(c *state.PVC) bool {
 // readyCondition returns the Ready condition. It has the decision's reason and message regardless of its status,
 // because `kubectl get` shows them.
 func readyCondition(v View) metav1.Condition {
-	c := metav1.Condition{Type: v1alpha1.ConditionReady, Status: ConditionStatus(v.IsReady()), Reason: string(v.Decision.Reason), Message: v.Decision.Message}
-	if problem, inDecision := v.findProblemWhilePaused(); v.Decision.Reason == reason.Paused && problem != "" && !inDecision {
-		c.Message = problem + ". " + c.Message
+	reasonCode, m := v.Decision.Reason, v.Decision.Message
+	if problem, inDecision := v.findProblemWhilePaused(); reasonCode == reason.Paused && !inDecision {
+		m = m.Warn(problem)
 	}
 	if v.Failure.Failed() {
-		c.Reason, c.Message = describeActionFailure(v)
+		reasonCode, m = describeActionFailure(v)
 	}
-	return c
+	return metav1.Condition{Type: v1alpha1.ConditionReady, Status: ConditionStatus(v.IsReady()), Reason: string(reasonCode), Message: v.printer.Print(m)}
 }
 
 func quorumAvailableCondition(v View) metav1.Condition {
@@ -139,7 +140,7 @@ func quorumAvailableCondition(v View) metav1.Condition {
 
 // describeQuorum returns the fields of QuorumAvailable after a successful linearizable read. The members elect a leader
 // before their pods are ready, so the read does not show that a quorum is healthy.
-func (v View) describeQuorum() (_ metav1.ConditionStatus, conditionReason, message string) {
+func (v View) describeQuorum() (_ metav1.ConditionStatus, conditionReason, text string) {
 	healthy, voters := countVoters(v)
 	if !etcd.HasQuorum(healthy, voters) {
 		return metav1.ConditionTrue, string(reason.MemberNotReady),
@@ -149,9 +150,9 @@ func (v View) describeQuorum() (_ metav1.ConditionStatus, conditionReason, messa
 }
 
 // explainFailedQuorumRead returns the fields of QuorumAvailable when the linearizable read of a formed cluster failed.
-func (v View) explainFailedQuorumRead() (_ metav1.ConditionStatus, conditionReason, message string) {
+func (v View) explainFailedQuorumRead() (_ metav1.ConditionStatus, conditionReason, text string) {
 	o, d := &v.Observation, &v.Decision
-	cause := strings.TrimSuffix(o.Etcd.Error, ".")
+	cause := message.Clause(o.Etcd.Error)
 	switch {
 	case o.Etcd.Unauthorized:
 		return metav1.ConditionUnknown, string(reason.EtcdRefusesOperator), "etcd refuses the operator: " + cause + "."
@@ -204,23 +205,24 @@ func stalledCondition(v View, previous []metav1.Condition) metav1.Condition {
 	problem, _ := v.findProblemWhilePaused()
 	switch {
 	case v.Failure.Failed():
-		c.Reason, c.Message = describeActionFailure(v)
+		reasonCode, m := describeActionFailure(v)
+		c.Reason, c.Message = string(reasonCode), v.printer.Print(m)
 		if old := meta.FindStatusCondition(previous, v1alpha1.ConditionReady); c.Reason != string(reason.ActionFailed) || old != nil && old.Reason == c.Reason {
 			c.Status = metav1.ConditionTrue
 		}
 	case v.Decision.Outcome == decision.OutcomeBlocked:
-		c.Status, c.Message = metav1.ConditionTrue, v.Decision.Message
+		c.Status, c.Message = metav1.ConditionTrue, v.printer.Print(v.Decision.Message)
 	case v.NoProgress:
 		c.Status, c.Reason = metav1.ConditionTrue, string(reason.NoProgress)
-		c.Message = v.Decision.Message + " There has been no progress for at least five minutes. Check the Events and logs of the objects named here."
+		c.Message = v.printer.Print(v.Decision.Message.Note("There has been no progress for at least five minutes").Advise(advice.ShowEvents))
 	case v.Decision.Reason == reason.Paused && problem != "":
-		c.Status, c.Message = metav1.ConditionTrue, fmt.Sprintf("%s. Quorate does nothing about it while spec.paused is true. Set it to false.", problem)
+		c.Status, c.Message = metav1.ConditionTrue, v.printer.Print(message.New(problem, advice.Resume).Note("Quorate does nothing about it while spec.paused is true"))
 	case v.Decision.Reason == reason.DatabaseNearlyFull:
-		c.Message = "etcd still accepts writes. Do what condition Ready says before the database is full."
+		c.Message = "etcd still accepts writes. Condition Ready says how to keep the database from filling up."
 	case v.Decision.Reason == reason.Paused:
 		c.Message = "Quorate repairs nothing while spec.paused is true."
 	case v.Decision.Outcome == decision.OutcomeWait && slices.ContainsFunc(v.Observation.Members, func(m state.Member) bool { return m.Problem != nil }):
-		c.Message = "A pod has a problem that may be temporary. If it stays, do what condition Ready says."
+		c.Message = "A pod has a problem that may be temporary. See condition Ready."
 	case v.Decision.Outcome == decision.OutcomeWait: // This includes an action that is refused for now, and may be refused for ever.
 		c.Message = "Quorate is waiting. If this lasts, see condition Ready."
 	case v.Decision.Outcome == decision.OutcomeAct:
@@ -237,8 +239,7 @@ func (v View) findProblemWhilePaused() (problem string, inDecision bool) {
 	case v.Observation.StoppedByRestore() != "":
 		return fmt.Sprintf("EtcdRestore %q has stopped the members", v.Observation.StoppedByRestore()), true
 	case v.Observation.HasLostCA():
-		return unusableCAMessage(v.Observation.Certificates) + ". Restore it from a backup of the namespace, or see " +
-			"https://github.com/quorate/quorate/blob/main/docs/certificates.md for new authorities", false
+		return unusableCAMessage(v.Observation.Certificates), false
 	case len(v.Observation.Certificates.SecretsToIssue) > 0:
 		return v.describePendingCertificates(), false
 	case v.describeClusterIDMismatch() != "":
@@ -261,15 +262,11 @@ func (v View) findProblemWhilePaused() (problem string, inDecision bool) {
 
 // describeActionFailure returns the reason and message for a failed action. The reason depends on the error from the
 // API server or the member.
-func describeActionFailure(v View) (conditionReason, message string) {
-	text := v.Decision.Message + " Quorate's action failed: " + v.Failure.Message
-	switch v.Failure.Cause {
-	case state.CauseQuotaExceeded:
-		return string(reason.QuotaExceeded), text + ". Raise the namespace's ResourceQuota, or ask for less. Quorate tries again."
-	case state.CauseOverridden:
-		return string(reason.Overridden), text + ". Exempt the object from that policy or controller. Quorate tries again."
-	case state.CauseForbidden:
-		return string(reason.Forbidden), text + ". Allow the request in the operator's RBAC, or in the policy that denies it. Quorate tries again."
+func describeActionFailure(v View) (reason.Reason, message.Message) {
+	m := v.Decision.Message.Note("Quorate's action failed: "+v.Failure.Message, "Quorate tries again")
+	if cause := v.Failure.Cause; cause != state.CauseQuotaExceeded && cause != state.CauseOverridden && cause != state.CauseForbidden {
+		return reason.ActionFailed, m
 	}
-	return string(reason.ActionFailed), text + ". Quorate tries again."
+	reasonCode, fix := decision.ClassifyRejection(v.Failure)
+	return reasonCode, m.Advise(fix)
 }

@@ -9,7 +9,9 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/rollout"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -39,33 +41,32 @@ func membersUpToDateCondition(v View) metav1.Condition {
 	o := &v.Observation
 	image, outdated := o.Image, OutdatedMembers(o)
 	why, agents := describeAgents(outdated, o.OperatorVersion)
-	status, message := metav1.ConditionFalse, ""
-	switch cause := rollout.ExplainUnusableImage(o); {
-	case cause != "":
-		why, message = reason.MemberImageUnusable, fmt.Sprintf("The member image %s cannot be used, because %s. "+
-			"This release of Quorate publishes images for spec.version %s. If that field names a line, a restart takes its newest patch. "+
-			"%sThe cluster keeps %s.",
-			image.Desired, cause, list.Join(list.Map(etcd.PublishedReleases(), etcd.Version.String)), agents, image.Current)
+	status, m := metav1.ConditionFalse, message.New(agents)
+	switch problem := rollout.UnusableImageProblem(o); {
+	case problem != nil:
+		why, m = reason.MemberImageUnusable, message.Newf("The member image %s cannot be used, because %s", image.Desired, problem.Message).Note(
+			fmt.Sprintf("This release of Quorate publishes images for spec.version %s. If that field names a line, a restart takes its newest patch",
+				list.Join(list.Map(etcd.PublishedReleases(), etcd.Version.String))), agents, "The cluster keeps "+image.Current).Advise(problem.Advice...)
 	case isUpdatedByRollout(o, outdated):
-		why, message = reason.RollingOut, fmt.Sprintf("%sThe pending rollout brings %s. See condition Ready.", agents, image.Desired)
+		why, m = reason.RollingOut, m.Note(fmt.Sprintf("The pending rollout brings %s. See condition Ready", image.Desired))
 	case image.Current != image.Desired:
-		why, message = reason.MemberImagePending, fmt.Sprintf("%sThe cluster keeps %s until %s is validated.", agents, image.Current, image.Desired)
+		why, m = reason.MemberImagePending, m.Note(fmt.Sprintf("The cluster keeps %s until %s is validated", image.Current, image.Desired))
 		if v.Desired.Paused {
-			message += " That waits until spec.paused is false."
+			m = m.Note("That waits until spec.paused is false")
 		}
 	case !o.WasFormed():
-		status, why, message = metav1.ConditionUnknown, reason.Forming, "The cluster is not formed yet."
+		status, why, m = metav1.ConditionUnknown, reason.Forming, message.New("The cluster is not formed yet")
 	case rollout.CannotPullOperatorImage(o):
-		why, message = reason.MemberImageUnusable, fmt.Sprintf("%sThe member image %s cannot be pulled. See condition Ready.", agents, image.Desired)
+		why, m = reason.MemberImageUnusable, m.Note(fmt.Sprintf("The member image %s cannot be pulled. See condition Ready", image.Desired))
 	case len(outdated) == 0:
-		status, why, message = metav1.ConditionTrue, reason.AgentsCurrent, fmt.Sprintf("The member image is %s.", image.Current)
+		status, why, m = metav1.ConditionTrue, reason.AgentsCurrent, message.Newf("The member image is %s", image.Current)
 	case slices.ContainsFunc(outdated, func(m state.Member) bool { return !m.ImageOutdated }):
-		why, message = reason.MemberImageMismatch, fmt.Sprintf("%sThe member image %s is of another release. "+
-			"Set the operator's flag --member-image to the image of %s, and then restart the members.", agents, image.Desired, o.OperatorVersion)
+		why, m = reason.MemberImageMismatch, m.Note(fmt.Sprintf("The member image %s is of another release than %s", image.Desired, o.OperatorVersion)).
+			Advise(advice.CheckMemberImage)
 	default:
-		message = fmt.Sprintf("%sTo restart the members with %s, run `kubectl quorate restart %s`.", agents, image.Desired, outdated[0].ClusterName())
+		m = m.Note("A restart brings " + image.Desired).Advise(advice.RestartMembers)
 	}
-	return metav1.Condition{Type: v1alpha1.ConditionMembersUpToDate, Status: status, Reason: string(why), Message: message}
+	return metav1.Condition{Type: v1alpha1.ConditionMembersUpToDate, Status: status, Reason: string(why), Message: v.printer.Print(m)}
 }
 
 // isUpdatedByRollout reports whether a pending rollout replaces the template's image, or else all outdated members.
@@ -76,7 +77,7 @@ func isUpdatedByRollout(o *state.Observation, outdated []state.Member) bool {
 	return len(outdated) > 0 && !slices.ContainsFunc(outdated, func(m state.Member) bool { return m.RestartChanges == "" })
 }
 
-// describeAgents returns the most urgent reason for the outdated members, and sentences that end with a space.
+// describeAgents returns the most urgent reason for the outdated members, and sentences about them.
 func describeAgents(outdated []state.Member, operator string) (reason.Reason, string) {
 	if len(outdated) == 0 {
 		return "", ""
@@ -84,13 +85,13 @@ func describeAgents(outdated []state.Member, operator string) (reason.Reason, st
 	names := list.Join(state.MemberNames(outdated))
 	versions := list.Filter(list.Map(outdated, agentVersion), func(version string) bool { return version != "" && version != operator })
 	if len(versions) == 0 {
-		return reason.AgentOutdated, fmt.Sprintf("The image of %s is outdated. ", names)
+		return reason.AgentOutdated, fmt.Sprintf("The image of %s is outdated.", names)
 	}
 	semver.Sort(versions)
 	versions = slices.Compact(versions)
-	text := fmt.Sprintf("The agent of %s is %s, and the operator is %s. ", names, list.Join(versions), operator)
+	text := fmt.Sprintf("The agent of %s is %s, and the operator is %s.", names, list.Join(versions), operator)
 	oldest := previousMinorRelease(operator)
-	supported := fmt.Sprintf("It supports agents from %s to %s. ", oldest, operator)
+	supported := fmt.Sprintf(" It supports agents from %s to %s.", oldest, operator)
 	switch {
 	case semver.Compare(semver.MajorMinor(versions[0]), oldest) < 0:
 		return reason.AgentTooOld, text + supported

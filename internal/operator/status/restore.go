@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -23,10 +24,12 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s decisi
 		return out
 	}
 	out.ObservedGeneration = r.Generation
-	complete := metav1.Condition{Type: v1alpha1.ConditionComplete, Status: ConditionStatus(s.Complete), Reason: string(s.Reason), Message: s.Message}
+	printer := diagnosis.NewPrinter(r.Namespace, r.Spec.ClusterName, r.Status.Diagnoses)
+	text := printer.Print(s.Message)
+	complete := metav1.Condition{Type: v1alpha1.ConditionComplete, Status: ConditionStatus(s.Complete), Reason: string(s.Reason), Message: text}
 	SetCondition(&out.Conditions, complete, r.Generation, now)
 	if s.Failed {
-		failed := metav1.Condition{Type: v1alpha1.ConditionFailed, Status: metav1.ConditionTrue, Reason: string(s.Reason), Message: s.Message}
+		failed := metav1.Condition{Type: v1alpha1.ConditionFailed, Status: metav1.ConditionTrue, Reason: string(s.Reason), Message: text}
 		SetCondition(&out.Conditions, failed, r.Generation, now)
 	}
 	out.Progress, out.Reached = nil, toRestorePoint(s.PreviewedPoint)
@@ -48,6 +51,7 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s decisi
 		kstatusType = v1alpha1.ConditionStalled
 	}
 	out.Conditions = WithKstatusCondition(out.Conditions, kstatusType, v1alpha1.ConditionComplete, now)
+	out.Diagnoses = printer.Diagnoses(out.Conditions)
 	if cluster == nil || cluster.Status.Record.Restore == nil || cluster.Status.Record.Restore.UID != string(r.UID) {
 		return out
 	}
@@ -85,10 +89,10 @@ func CompletedRestore(record *v1alpha1.RestoreRecord) decision.RestoreStatus {
 	switch p := record.Reached; {
 	case p == nil:
 	case p.FromArchive:
-		s.Message += fmt.Sprintf(" The archive was restored up to %s, revision %d.", backupformat.FormatMoment(p.Time.Time), p.Revision)
+		s.Message = s.Message.Note(fmt.Sprintf("The archive was restored up to %s, revision %d.", backupformat.FormatMoment(p.Time.Time), p.Revision))
 	default:
-		s.Message += fmt.Sprintf(" No archive was used: the data is that of the backup from %s, revision %d, without later writes.",
-			backupformat.FormatMoment(p.Time.Time), p.Revision)
+		s.Message = s.Message.Note(fmt.Sprintf("No archive was used: the data is that of the backup from %s, revision %d, without later writes.",
+			backupformat.FormatMoment(p.Time.Time), p.Revision))
 	}
 	return s
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
@@ -17,10 +18,12 @@ import (
 
 // View is the input for the status of an EtcdCluster.
 type View struct {
-	Generation  int64
-	Desired     state.Desired
-	Observation state.Observation
-	Decision    decision.Decision
+	// Namespace and Name are those of the EtcdCluster.
+	Namespace, Name string
+	Generation      int64
+	Desired         state.Desired
+	Observation     state.Observation
+	Decision        decision.Decision
 	// Backups is the health of the cluster's backups.
 	Backups scheduleplan.Health
 	// OldNamesProblem is the message of the condition OldNamesBroken, or empty.
@@ -31,11 +34,14 @@ type View struct {
 	NoProgress bool
 	// Selector is the label selector of the cluster's pods. ServiceName is the name of its client Service.
 	Selector, ServiceName string
+
+	printer *diagnosis.Printer
 }
 
 // ForCluster returns the status of an EtcdCluster. It omits the fields that actions write, such as
 // operator, clusterID and most of record. Unchanged conditions keep their transition times from previous.
 func ForCluster(v View, previous []metav1.Condition, now metav1.Time) v1alpha1.EtcdClusterStatus {
+	v.printer = diagnosis.NewPrinter(v.Namespace, v.Name, nil)
 	s := v1alpha1.EtcdClusterStatus{
 		ObservedGeneration:  v.Generation,
 		Selector:            v.Selector,
@@ -73,6 +79,7 @@ func ForCluster(v View, previous []metav1.Condition, now metav1.Time) v1alpha1.E
 	s.Conditions = buildConditions(v, previous, now)
 	v.setWarning(&s.Conditions, v1alpha1.ConditionSettingIneffective, reason.SelectorMatchesNoMember, v.Desired.IneffectiveSelectors, now)
 	v.setWarning(&s.Conditions, v1alpha1.ConditionOldNamesBroken, reason.OldNamesBroken, v.OldNamesProblem, now)
+	s.Diagnoses = v.printer.Diagnoses(s.Conditions)
 	if !meta.IsStatusConditionFalse(s.Conditions, v1alpha1.ConditionQuorumAvailable) { // A leader takes a moment to notice that it has lost its quorum.
 		s.Leader = findLeaderName(&v.Observation)
 	}

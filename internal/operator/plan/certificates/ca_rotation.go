@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -41,10 +42,9 @@ func RotateCAs(c *state.Cluster) *decision.Decision {
 	}
 	for _, voter := range c.Voters() {
 		if voter.Replica.Trust == "" {
-			return decision.Blocked(reason.RotatingCertificateAuthorities, fmt.Sprintf(
-				"The certificate authorities cannot be replaced yet (%s): %s does not report which authorities it trusts. "+
-					"Restart it: kubectl delete pod %s.",
-				rotation.Name, voter, voter.Replica.Name))
+			return decision.Blocked(reason.RotatingCertificateAuthorities,
+				fmt.Sprintf("The CAs cannot be replaced yet (%s), because %s does not report which ones it trusts", rotation.Name, voter),
+				advice.RestartPod.With("pod", voter.Replica.Name))
 		}
 	}
 	if rotation.Stage != state.RotationNotStarted {

@@ -1,7 +1,6 @@
 package certificates
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
@@ -40,8 +39,9 @@ func ReportExternalCertificates(c *state.Cluster) *decision.Decision {
 	if len(problems) == 0 {
 		return nil
 	}
-	if i := slices.IndexFunc(problems, func(problem state.SecretProblem) bool { return problem.Reason != reason.CertificateNotIssued }); i >= 0 {
-		return decision.Blocked(problems[i].Reason, c.Certificates.ExternalProblemsMessage())
+	d := &decision.Decision{Outcome: decision.OutcomeWait, Reason: reason.CertificateNotIssued, Message: c.Certificates.ExternalProblemsMessage()}
+	if problem, found := list.First(problems, func(p state.SecretProblem) bool { return p.Reason != reason.CertificateNotIssued }); found {
+		d.Outcome, d.Reason = decision.OutcomeBlocked, problem.Reason
 	}
-	return decision.Wait(reason.CertificateNotIssued, c.Certificates.ExternalProblemsMessage())
+	return d
 }

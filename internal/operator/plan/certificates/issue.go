@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
@@ -56,28 +57,20 @@ func ReportRejectedRenewal(c *state.Cluster) *decision.Decision {
 		fmt.Sprintf("The certificates cannot be renewed, and the first expires %s", c.Certificates.EarliestExpiry))
 }
 
-// renewalAdvice explains how to recover when certificates are lost together with their CA. firstSteps is empty, or
-// ends in ", ".
-func renewalAdvice(c *state.Cluster, firstSteps string) string {
-	if !c.Certificates.Rotation.InProgress() {
-		firstSteps += "annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>, "
-	}
+// renewalAdvice is for certificates that are lost together with their CA.
+func renewalAdvice(c *state.Cluster) []advice.Advice {
+	restore := advice.RestoreSecrets.With("secrets", list.Join(c.Certificates.LostCAs))
 	if c.HasDataOnDeletedPVCs() { // Hibernation does not stop these pods.
-		return "Restore the Secrets from a backup of the namespace, and Quorate moves the data to new volumes. " +
-			"If there is none, first set the reclaim policy of the members' PersistentVolumes to Retain. Only then " + firstSteps +
-			"set spec.hibernated to true, scale the StatefulSet to 0, bind the volumes again, and wake the cluster. " +
-			"The commands are in https://github.com/quorate/quorate/blob/main/docs/volumes.md#if-the-cas-were-deleted-too."
+		return []advice.Advice{restore, advice.ReplaceCAsOfDeletedPVCs}
 	}
-	return "Restore the Secrets from a backup of the namespace. If there is none: " + firstSteps +
-		"set spec.hibernated to true, wait until no pod is left, and set it back to false. " +
-		"The members keep their data and get new certificate authorities. Clients must load their Secret again."
+	return []advice.Advice{restore, advice.ReplaceLostCAs}
 }
 
 // reportOperatorLockedOut reports that the operator has lost its certificate, and can no longer manage the cluster.
 func reportOperatorLockedOut(c *state.Cluster) *decision.Decision {
 	return decision.Blocked(reason.CertificateAuthorityLost, fmt.Sprintf(
-		"The operator's certificate is lost, and so is the certificate authority in Secret %s that could sign a new one. %s %s",
-		list.JoinQuoted(c.Certificates.LostCAs), stillServingNote(c, "the operator cannot reach them"), renewalAdvice(c, "")))
+		"The operator's certificate is lost, and so is the CA in Secret %s that could sign a new one", list.JoinQuoted(c.Certificates.LostCAs)),
+		renewalAdvice(c)...).Note(stillServingNote(c, "the operator cannot reach them"))
 }
 
 // stillServingNote returns a sentence that running members keep serving with the given limitation, or that no member runs.
@@ -98,9 +91,8 @@ func ReportMissingCertificates(c *state.Cluster) *decision.Decision {
 		return nil
 	}
 	return decision.Blocked(reason.CertificateAuthorityLost, fmt.Sprintf(
-		"The members' certificates are lost, and so is the certificate authority in Secret %s that could sign new ones. %s %s",
-		list.JoinQuoted(c.Certificates.LostCAs), stillServingNote(c, "none could start again: none is restarted, added or replaced"),
-		renewalAdvice(c, "")))
+		"The members' certificates are lost, and so is the CA in Secret %s that could sign new ones", list.JoinQuoted(c.Certificates.LostCAs)),
+		renewalAdvice(c)...).Note(stillServingNote(c, "none could start again. Quorate restarts, adds and replaces no member"))
 }
 
 // ReportLostCAs reports a lost or replaced CA, which only the user can fix.
@@ -115,24 +107,21 @@ func ReportLostCAs(c *state.Cluster) *decision.Decision {
 	if len(lostCAs) == 0 || c.Certificates.Rotation.InProgress() {
 		return nil
 	}
-	return decision.Blocked(reason.CertificateAuthorityLost, lostCAMessage(lostCAs))
+	return decision.Blocked(reason.CertificateAuthorityLost, fmt.Sprintf(
+		"The certificate authority (CA) in Secret %s is missing or unusable, so the certificates that it signed are not renewed. "+
+			"Quorate does not replace it by itself, because members and clients trust the old one", list.JoinQuoted(lostCAs)),
+		advice.RestoreSecrets.With("secrets", list.Join(lostCAs)), advice.RotateCAs)
 }
 
 // AwaitCertificatePropagation waits until the kubelets have updated the members' Secret in the pods. Only then is it
 // known which members must restart.
 func AwaitCertificatePropagation(c *state.Cluster) *decision.Decision {
-	var pending []string
-	for _, voter := range c.Voters() {
-		if voter.Replica != nil && voter.Replica.Trust == state.TrustPending {
-			pending = append(pending, string(voter.Replica.Name))
-		}
-	}
+	pending := list.Filter(state.Replicas(c.Voters()), func(m state.Member) bool { return m.Trust == state.TrustPending })
 	if len(pending) == 0 {
 		return nil
 	}
-	return decision.Wait(reason.IssuingCertificates, fmt.Sprintf(
-		"New certificates were issued, but the pods of %s still have the earlier ones.%s",
-		strings.Join(pending, ", "), propagationAdvice(c)))
+	return decision.Wait(reason.IssuingCertificates, fmt.Sprintf("New certificates were issued, but the pods of %s still have the earlier ones",
+		list.Join(state.MemberNames(pending)))).Note(propagationNote).Advise(reloadAdvice(c, pending))
 }
 
 // CheckCertificatesForRestart blocks or waits if stopped members would lack the certificates to come back.
@@ -151,15 +140,4 @@ func CheckCertificatesForRestart(c *state.Cluster) *decision.Decision {
 	default:
 		return ReportMissingCertificates(c)
 	}
-}
-
-func lostCAMessage(lostCAs []string) string {
-	return fmt.Sprintf(
-		"The certificate authority in Secret %s is missing or unusable. Quorate does not replace it by itself, "+
-			"because members and clients trust the old one. Restore the Secret from a backup of the namespace, or replace all authorities: "+
-			"annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>. "+
-			"The members then restart one at a time, and clients must load their Secret again "+
-			"(https://github.com/quorate/quorate/blob/main/docs/certificates.md#new-authorities). "+
-			"Until you do one of these, certificates that it signed are not renewed.",
-		list.JoinQuoted(lostCAs))
 }

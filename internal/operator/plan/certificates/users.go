@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
@@ -17,26 +18,22 @@ func AwaitAuthentication(c *state.Cluster) *decision.Decision {
 	if !c.IsAuthPending() {
 		return nil
 	}
-	return awaitUsers(c, "")
+	return awaitUsers(c)
 }
 
 // HoldClientsForUsers is the decision for a new timeline whose users are unchecked.
 func HoldClientsForUsers(c *state.Cluster) *decision.Decision {
-	note := " Until then, the cluster serves no clients."
-	if c.Auth.Reason == reason.TooManyUsers {
-		note += " To admit etcdctl and all other clients, remove spec.auth."
-	}
-	return awaitUsers(c, note)
+	return awaitUsers(c).Note("Until then, the cluster serves no clients").Advise(advice.StopManagingUsers.If(c.Auth.Reason == reason.TooManyUsers))
 }
 
-func awaitUsers(c *state.Cluster, note string) *decision.Decision {
+func awaitUsers(c *state.Cluster) *decision.Decision {
 	switch cause := c.Auth.Reason; {
 	case cause == reason.OperatorNotRoot, cause == reason.TooManyUsers, cause == reason.UsersExist && !c.HasUncheckedUsers():
-		return decision.Blocked(cause, c.Auth.Message+note)
+		return decision.Blocked(cause, c.Auth.Message, c.Auth.Advice...)
 	case cause == reason.AuthRequestFailed:
-		return decision.Wait(cause, c.Auth.Message+note)
+		return decision.Wait(cause, c.Auth.Message).Advise(c.Auth.Advice...)
 	default:
-		return decision.Wait(reason.ReconcilingUsers, "Waiting until the users in etcd match spec.auth and the EtcdUsers."+note)
+		return decision.Wait(reason.ReconcilingUsers, "Waiting until the users in etcd match spec.auth and the EtcdUsers.")
 	}
 }
 
@@ -64,5 +61,5 @@ func awaitUserSecrets(c *state.Cluster, rotation *state.Rotation) *decision.Deci
 		return nil
 	}
 	return decision.Wait(reason.RotatingCertificateAuthorities, fmt.Sprintf("The certificate authorities are being replaced (rotate-ca=%s). "+
-		"Waiting until the Secrets of all EtcdUsers are updated. If this lasts, run kubectl get etcdusers.", rotation.Name))
+		"Waiting until the Secrets of all EtcdUsers are updated.", rotation.Name)).Advise(advice.ShowUsers)
 }

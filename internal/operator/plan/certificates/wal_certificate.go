@@ -20,7 +20,7 @@ func IssueWALCertificate(c *state.Cluster) *decision.Decision {
 
 // WALCertificateNote explains why the certificate cannot be issued, or returns "".
 func WALCertificateNote(c *state.Cluster) string {
-	const format = " Secret %q cannot be issued: %s. Only viewing the write-ahead log needs it. %s"
+	const format = "Secret %q cannot be issued: %s. Only viewing the write-ahead log needs it. %s"
 	switch wal, rejection := c.Certificates.WAL, c.RejectedActions[action.Describe(action.IssueWALCertificate{}).Name]; {
 	case wal.Conflict != "":
 		return fmt.Sprintf(format, wal.Secret, wal.Conflict, "Quorate issues it when the name is free.")

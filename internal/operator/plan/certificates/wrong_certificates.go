@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -13,28 +15,20 @@ import (
 // reportCAMismatch reports certificates that their CA did not sign.
 func reportCAMismatch(c *state.Cluster) *decision.Decision {
 	certs := c.Certificates
-	leafSecrets := list.JoinQuoted(certs.MismatchedSecrets)
-	message := fmt.Sprintf("The certificate authority in Secret %q did not sign the certificates in Secret %s. ", certs.MismatchedCA, leafSecrets)
-	restoreAdvice := fmt.Sprintf(
-		"Secret %[1]q from a backup of the namespace: running members trust the old one. Only if there is no such backup, "+
-			"remove the label etcd.quorate.dev/ca from Secret %[1]q and delete the Secret, "+
-			"then annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>.",
-		certs.MismatchedCA)
+	d := decision.Blocked(reason.CertificateAuthorityLost, fmt.Sprintf("The certificate authority (CA) in Secret %q did not sign the certificates in Secret %s",
+		certs.MismatchedCA, list.JoinQuoted(certs.MismatchedSecrets)))
+	reissue := advice.ReissueSecrets.With("secrets", list.Join(certs.MismatchedSecrets))
+	restore, discard := advice.RestoreSecrets.With("secrets", certs.MismatchedCA), advice.DiscardReplacedCA.With("secret", certs.MismatchedCA).Proven()
 	switch {
 	case servesWithMismatchedCerts(c):
-		message += "The members work with these certificates, so the authority seems to have been replaced. " +
-			"Quorate issues no certificates. " +
-			"Do not delete the members' Secret: a member with new certificates could not reach the others. Restore " + restoreAdvice
+		return d.Note("The members work with these certificates, so the CA seems to have been replaced. "+
+			"Quorate issues no certificates, because a member with new ones could not reach the others").Advise(restore, discard)
 	case certs.MemberSecretMismatched && len(certs.LostCAs) > 0:
-		message += fmt.Sprintf("Quorate cannot issue them again, because the authority in Secret %s is lost. %s",
-			list.JoinQuoted(certs.LostCAs), renewalAdvice(c, "delete Secret "+leafSecrets+", "))
+		return d.Note(fmt.Sprintf("Quorate cannot issue them again, because the CA in Secret %s is lost", list.JoinQuoted(certs.LostCAs))).
+			Advise(renewalAdvice(c)[0], reissue)
 	default:
-		message += fmt.Sprintf(
-			"One side was replaced. Quorate cannot tell which, and issues no certificates. "+
-				"If Secret %q is unchanged, delete Secret %s: Quorate issues it again. If the authority was replaced, restore %s",
-			certs.MismatchedCA, leafSecrets, restoreAdvice)
+		return d.Note("One of the two was replaced. Quorate cannot tell which, and issues no certificates").Advise(reissue, restore, discard)
 	}
-	return decision.Blocked(reason.CertificateAuthorityLost, message)
 }
 
 // servesWithMismatchedCerts reports whether the members work although the CA did not sign their Secret: there is a
@@ -51,9 +45,12 @@ func usesMismatchedCerts(c *state.Cluster) bool {
 	return c.Certificates.MismatchInUse && areCAsInUse(c)
 }
 
-// AddCertificateNote extends a decision that waits for members with the location of wrong certificates: the Secret,
+// WrongCertificatesNote tells a decision that waits for members where wrong certificates are: in the Secret,
 // the pods, or only the etcd process. A fix propagates in that order, and reaches etcd only through a restart.
-func AddCertificateNote(c *state.Cluster, d decision.Decision) decision.Decision {
+func WrongCertificatesNote(c *state.Cluster, d decision.Decision) (n decision.Note) {
+	if d.Phase != decision.PhaseBootstrap && d.Phase != decision.PhaseNoQuorum && d.Phase != decision.PhaseDegraded {
+		return n
+	}
 	suspects := list.Filter(c.Members, func(m state.Member) bool {
 		return m.Pod == state.PodRunning && (!c.Etcd.QuorumReadOK || !m.IsHealthy())
 	})
@@ -63,54 +60,38 @@ func AddCertificateNote(c *state.Cluster, d decision.Decision) decision.Decision
 	rotating := c.Certificates.Rotation.InProgress()
 	switch {
 	case usesMismatchedCerts(c):
-		d.Outcome, d.Message = decision.OutcomeBlocked, d.Message+" "+reportCAMismatch(c).Message
+		n.Message, n.Blocks = reportCAMismatch(c).Message.AsNote(), true
 	case rotating && slices.ContainsFunc(c.ExpectedMembers(), func(m state.Member) bool { return m.Pod != state.PodRunning || m.Problem != nil }):
 		// The cause is the pod, not its certificates.
 	case len(staleInPod) > 0:
-		d.Message += fmt.Sprintf(" The pods of %s seem to have earlier certificates than their Secret.%s",
-			list.Join(state.MemberNames(staleInPod)), propagationAdvice(c))
+		n.Message = n.Note(fmt.Sprintf("The pods of %s seem to have earlier certificates than their Secret", list.Join(state.MemberNames(staleInPod))),
+			propagationNote).Advise(reloadAdvice(c, staleInPod))
 	case len(staleInEtcd) > 0 && !c.HasDataOnDeletedPVCs():
-		d.Message += fmt.Sprintf(" %s started with other certificate authorities than the Secret has now, and etcd loads them only at its start. ",
-			list.Join(state.MemberNames(staleInEtcd)))
-		if rotating {
-			d.Message += "If this lasts for a minute, " + deletePodsAdvice(c)
-		} else {
-			d.Outcome, d.Message = decision.OutcomeBlocked, d.Message+"To load the right ones, "+deletePodsAdvice(c)
-		}
+		n.Message, n.Blocks = n.Note(fmt.Sprintf("%s started with other CAs than the Secret has now, and etcd loads them only at its start",
+			list.Join(state.MemberNames(staleInEtcd)))).Advise(reloadAdvice(c, staleInEtcd)), !rotating
 	}
-	return d
+	return n
 }
 
-// SplitTrustAdvice returns advice for a member that restarted with different CAs than its peers and does not join, or
-// "" if there is none. Only a rotation guarantees that old and new certificates are both trusted.
-func SplitTrustAdvice(c *state.Cluster) string {
+// SplitTrustNote is for a member that restarted with different CAs than its peers and does not join. It is empty if there is
+// none. Only a rotation guarantees that old and new certificates are both trusted.
+func SplitTrustNote(c *state.Cluster) (note message.Message) {
 	restarted := list.Filter(c.Members, func(m state.Member) bool { return m.Trust == state.TrustLoaded && state.IsLeaderless(m) })
 	notRestarted := list.Filter(c.Members, func(m state.Member) bool { return m.Trust == state.TrustOnDisk })
 	if len(restarted) == 0 || len(notRestarted) == 0 || c.Certificates.Rotation.InProgress() {
-		return ""
+		return note
 	}
-	return fmt.Sprintf(
-		" %s has other certificate authorities than %s. "+
-			"If it does not join within a minute, they reject each other: see "+
-			"https://github.com/quorate/quorate/blob/main/docs/certificates.md#an-authority-was-replaced-by-hand.",
-		list.Join(state.MemberNames(restarted)), list.Join(state.MemberNames(notRestarted)))
+	return note.Note(fmt.Sprintf("%s has other CAs than %s, so they may reject each other",
+		list.Join(state.MemberNames(restarted)), list.Join(state.MemberNames(notRestarted)))).Advise(advice.RepairSplitTrust)
 }
 
-// propagationAdvice returns advice for pods that have outdated certificates. A kubelet stops updating a Secret that
-// was once immutable.
-func propagationAdvice(c *state.Cluster) string {
-	advice := " The kubelet updates them within two minutes."
-	if !c.HasDataOnDeletedPVCs() {
-		advice += " If it does not, as after an immutable Secret, " + deletePodsAdvice(c)
-	}
-	return advice
-}
+const propagationNote = "The kubelet updates them within two minutes, unless the Secret was once immutable"
 
-// deletePodsAdvice advises deleting the pods one at a time, to preserve a quorum that may still serve. Without a
+// reloadAdvice advises deleting one pod at a time, to preserve a quorum that may still serve. Without a
 // quorum they must be deleted together, because the first new pod cannot become Ready alone.
-func deletePodsAdvice(c *state.Cluster) string {
-	if !c.Etcd.QuorumReadOK && c.HasLeaderlessMember() {
-		return "delete these pods. Their data stays."
+func reloadAdvice(c *state.Cluster, members []state.Member) advice.Advice {
+	if c.Etcd.QuorumReadOK || !c.HasLeaderlessMember() {
+		members = members[:1]
 	}
-	return "delete these pods one at a time. Their data stays."
+	return advice.ReloadCertificates.With("pods", list.Join(state.MemberNames(members))).If(!c.HasDataOnDeletedPVCs())
 }

@@ -2,9 +2,10 @@ package decision
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -14,12 +15,6 @@ func ReportOperatorUnauthorized(c *state.Cluster) *Decision {
 	if !c.Etcd.Unauthorized {
 		return nil
 	}
-	return Blocked(reason.EtcdRefusesOperator, operatorUnauthorizedMessage(c))
-}
-
-func operatorUnauthorizedMessage(c *state.Cluster) string {
-	return fmt.Sprintf(
-		"etcd refuses the operator (%s): etcd's own authentication is enabled and has no user for it. Clients may still be served, "+
-			"but Quorate cannot manage the cluster. The operator is the user root: create that user, with the role root.",
-		strings.TrimSuffix(c.Etcd.Error, "."))
+	return Blocked(reason.EtcdRefusesOperator, fmt.Sprintf("etcd refuses the operator (%s). Its authentication is enabled, and does not admit the "+
+		"operator's user, root. Clients may still be served, but Quorate cannot manage the cluster", message.Clause(c.Etcd.Error)), advice.CreateRootUser)
 }

@@ -5,65 +5,79 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// AwaitMembers waits for unavailable members. The outcome is Blocked, which the status shows as Stalled, if only the
-// user can fix the cause: Kubernetes reports a permanent problem, an agent refuses to start etcd, or etcd is stuck.
-func AwaitMembers(members []state.Member, reasonCode reason.Reason, message string) *Decision {
+// AwaitMembers waits for unavailable members, with their advice. The outcome is Blocked, which the status shows as Stalled, if
+// only the user can fix the cause: Kubernetes reports a permanent problem, an agent refuses to start etcd, or etcd is stuck.
+func AwaitMembers(members []state.Member, reasonCode reason.Reason, cause string) *Decision {
+	d := Blocked(reasonCode, cause, state.AdviceFor(members...)...)
 	switch problemReason := state.FirstProblemReason(members); {
 	case problemReason != "" && slices.ContainsFunc(members, state.Member.HasLastingProblem):
-		return Blocked(problemReason, message)
+		d.Reason = problemReason
 	case problemReason != "":
-		return Wait(problemReason, message)
+		d.Outcome, d.Reason = OutcomeWait, problemReason
 	// A terminating pod does not count, because its replacement may be able to start.
 	case slices.ContainsFunc(members, func(m state.Member) bool { return m.RefusesToStart() && m.Pod != state.PodTerminating }):
-		return Blocked(reason.MemberCannotStart, message)
+		d.Reason = reason.MemberCannotStart
 	case slices.ContainsFunc(members, state.Member.IsEtcdStuck):
-		return Blocked(reason.MemberStuck, message)
+		d.Reason = reason.MemberStuck
 	default:
-		return Wait(reasonCode, message)
+		d.Outcome = OutcomeWait
 	}
+	return d.OrInspect(members)
+}
+
+// OrInspect advises a look at the first of the members if d is blocked, and has no advice but last resorts. It returns d.
+func (d *Decision) OrInspect(members []state.Member) *Decision {
+	if d.Outcome != OutcomeBlocked || len(members) == 0 || slices.ContainsFunc(d.Message.Advice, func(a advice.Advice) bool { return !isPremature(a) }) {
+		return d
+	}
+	return d.Advise(advice.InspectPod.With("pod", members[0].Name))
 }
 
 // AwaitListed is AwaitMembers for entries of the member list. An unknown member blocks, because only the user can deal
 // with it.
-func AwaitListed(members []state.ListedMember, reasonCode reason.Reason, message string) *Decision {
-	if slices.ContainsFunc(members, func(l state.ListedMember) bool { return l.Replica == nil }) {
-		return Blocked(reasonCode, message)
+func AwaitListed(members []state.ListedMember, reasonCode reason.Reason, cause string) *Decision {
+	if unknown, found := list.First(members, func(l state.ListedMember) bool { return l.Replica == nil }); found {
+		return Blocked(reasonCode, cause, advice.RemoveUnknownMember.With("id", unknown.Entry.ID).Proven())
 	}
-	return AwaitMembers(list.Map(members, func(l state.ListedMember) state.Member { return *l.Replica }), reasonCode, message)
+	return AwaitMembers(state.Replicas(members), reasonCode, cause)
 }
 
 // AwaitPodTermination waits for pods to terminate. It is blocked if one of them has a problem.
-func AwaitPodTermination(running []state.Member, reasonCode reason.Reason, message string) *Decision {
+func AwaitPodTermination(running []state.Member, reasonCode reason.Reason, cause string) *Decision {
 	if stuck := list.Filter(running, func(m state.Member) bool { return m.Problem != nil }); len(stuck) > 0 {
-		return Blocked(stuck[0].Problem.Reason, message+fmt.Sprintf(" %s.", state.NotReadyMessages(stuck)))
+		return Blocked(stuck[0].Problem.Reason, cause, state.AdviceFor(stuck...)...).Note(state.NotReadyMessages(stuck)).OrInspect(stuck)
 	}
-	return Wait(reasonCode, message)
+	return Wait(reasonCode, cause)
 }
 
-// AwaitProblem waits for a transient problem, and is blocked by any other.
-func AwaitProblem(problem *state.Problem, message string) *Decision {
+// AwaitProblem waits for a transient problem, and is blocked by any other. prefix begins the sentence that its message ends.
+func AwaitProblem(problem *state.Problem, prefix string) *Decision {
+	d := Blocked(problem.Reason, prefix+problem.Message, problem.Advice...)
 	if problem.Transient {
-		return Wait(problem.Reason, message)
+		d.Outcome = OutcomeWait
 	}
-	return Blocked(problem.Reason, message)
+	return d
 }
 
-// UnhealthyVotersNote returns a message prefix that explains which voters are unhealthy and why, or "" if all are healthy.
-func UnhealthyVotersNote(c *state.Cluster) string {
+// UnhealthyVotersWarning explains which voters are unhealthy and why. It is empty if all are healthy.
+func UnhealthyVotersWarning(c *state.Cluster) (m message.Message) {
 	if c.IsFormed() && !c.Etcd.QuorumReadOK && c.StoppedByRestore() == "" { // There is no member list.
 		if unhealthy := append(list.Filter(c.ExpectedMembers(), func(m state.Member) bool { return !m.IsHealthy() }), c.VanishedMembers()...); len(unhealthy) > 0 {
-			return fmt.Sprintf("No quorum answers. %s. ", state.NotReadyMessages(unhealthy))
+			return m.Warn("No quorum answers", state.NotReadyMessages(unhealthy)).Advise(state.AdviceFor(unhealthy...)...)
 		}
 	}
 	unhealthy := list.Filter(c.Voters(), func(l state.ListedMember) bool {
 		return l.Replica != nil && !l.Replica.IsHealthy() && c.ReplicaAtOtherPeerURL(l) == nil
 	})
 	if len(unhealthy) == 0 || !c.HasQuorum() {
-		return ""
+		return m
 	}
-	return fmt.Sprintf("%d of %d voters are healthy. %s. ", c.CountHealthyVoters(), len(c.Voters()), c.ExplainOutOfQuorum(unhealthy))
+	return m.Warn(fmt.Sprintf("%d of %d voters are healthy", c.CountHealthyVoters(), len(c.Voters())), c.ExplainOutOfQuorum(unhealthy)).
+		Advise(state.AdviceFor(state.Replicas(unhealthy)...)...)
 }

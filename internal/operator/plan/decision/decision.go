@@ -2,7 +2,9 @@ package decision
 
 import (
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -29,7 +31,9 @@ type Decision struct {
 	// Action is set when Outcome is OutcomeAct.
 	Action  action.Action
 	Reason  reason.Reason
-	Message string
+	Message message.Message
+	// NeedsLastingOutage is true for a blocked decision whose cause may be one slow answer. See IfLasting.
+	NeedsLastingOutage bool
 	// Phase is set by the rules that handle a cluster whose members are not all available.
 	Phase Phase
 	// PendingApproval is the restart that waits for approval, or nil.
@@ -67,16 +71,44 @@ type Approval struct {
 // Value returns the value of the annotation etcd.quorate.dev/approve that approves this restart.
 func (a Approval) Value() string { return string(a.Member) + "@" + a.Change }
 
-func Act(a action.Action, reasonCode reason.Reason, message string) *Decision {
-	return &Decision{Outcome: OutcomeAct, Action: a, Reason: reasonCode, Message: message}
+// Act returns the decision to perform an action. cause has whole sentences.
+func Act(a action.Action, reasonCode reason.Reason, cause string) *Decision {
+	return &Decision{Outcome: OutcomeAct, Action: a, Reason: reasonCode, Message: message.New(cause)}
 }
 
-func Wait(reasonCode reason.Reason, message string) *Decision {
-	return &Decision{Outcome: OutcomeWait, Reason: reasonCode, Message: message}
+// Wait returns the decision to wait for something that needs no user.
+func Wait(reasonCode reason.Reason, cause string) *Decision {
+	return &Decision{Outcome: OutcomeWait, Reason: reasonCode, Message: message.New(cause)}
 }
 
-func Blocked(reasonCode reason.Reason, message string) *Decision {
-	return &Decision{Outcome: OutcomeBlocked, Reason: reasonCode, Message: message}
+// Blocked returns the decision to stop until a user follows the advice. The stories require that there is some.
+func Blocked(reasonCode reason.Reason, cause string, a ...advice.Advice) *Decision {
+	return &Decision{Outcome: OutcomeBlocked, Reason: reasonCode, Message: message.New(cause, a...)}
+}
+
+// Join adds a message to that of d, and returns d, which may be nil.
+func (d *Decision) Join(m message.Message) *Decision {
+	if d != nil {
+		d.Message = d.Message.Join(m)
+	}
+	return d
+}
+
+// Advise is Join for advice.
+func (d *Decision) Advise(a ...advice.Advice) *Decision { return d.Join(message.Message{Advice: a}) }
+
+// Note is Join for sentences that follow the cause.
+func (d *Decision) Note(sentences ...string) *Decision {
+	return d.Join(message.Message{Notes: sentences})
+}
+
+// Note is what a user must know, whichever rule has decided. The zero value adds nothing.
+type Note struct {
+	message.Message
+	// Blocks is true if only the user can end what the note describes. It counts once the note's advice is no longer withheld.
+	Blocks bool
+	// IsBestAdvice is true if the note knows the cause better than the rule does, so that its advice comes first.
+	IsBestAdvice bool
 }
 
 // Func returns a decision, or nil if its rule does not apply.

@@ -1,9 +1,8 @@
 package decision
 
 import (
-	"fmt"
-
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -18,31 +17,38 @@ func IsDeferred(c *state.Cluster, d *Decision) bool {
 // message starts with summary.
 func ReportRejection(c *state.Cluster, rejected action.Action, summary string) *Decision {
 	failure := c.RejectedActions[action.Describe(rejected).Name]
-	switch {
-	case !failure.Failed():
+	if !failure.Failed() {
 		return nil
-	case failure.Cause == state.CauseOverridden:
-		return Blocked(reason.Overridden, fmt.Sprintf("%s: %s. %s %s.", summary, failure.Message, OverrideAdvice, describeRejectionImpact(rejected)))
-	case failure.Cause == state.CauseQuotaExceeded:
-		return Blocked(reason.QuotaExceeded, fmt.Sprintf(
-			"%s: %s. Raise the namespace's ResourceQuota%s. Quorate tries again every minute. %s.",
-			summary, failure.Message, alternativeAdvice(c, rejected), describeRejectionImpact(rejected)))
+	}
+	reasonCode, fix := ClassifyRejection(failure)
+	d := Blocked(reasonCode, summary+": "+failure.Message, fix)
+	if failure.Cause != state.CauseOverridden {
+		d.Note("Quorate tries again every minute").Advise(alternativeAdvice(c, rejected))
+	}
+	return d.Note(describeRejectionImpact(rejected))
+}
+
+// ClassifyRejection returns the reason and the advice for a request that the API server has rejected.
+func ClassifyRejection(failure state.Failure) (reason.Reason, advice.Advice) {
+	switch failure.Cause {
+	case state.CauseOverridden:
+		return reason.Overridden, advice.ExemptObject
+	case state.CauseQuotaExceeded:
+		return reason.QuotaExceeded, advice.RaiseResourceQuota
 	default:
-		return Blocked(reason.Forbidden, fmt.Sprintf(
-			"%s: %s. Fix the cause of this refusal%s. Quorate tries again every minute. %s.",
-			summary, failure.Message, alternativeAdvice(c, rejected), describeRejectionImpact(rejected)))
+		return reason.Forbidden, advice.AllowRequest
 	}
 }
 
-// alternativeAdvice returns a message clause with another way to resolve the rejection, or "" if there is none.
-func alternativeAdvice(c *state.Cluster, rejected action.Action) string {
+// alternativeAdvice returns another way to resolve the rejection, if there is one.
+func alternativeAdvice(c *state.Cluster, rejected action.Action) advice.Advice {
 	switch rejected.(type) {
 	case action.ExpandVolumes:
-		return ", or set spec.storage.size back to " + state.FormatQuantity(c.SmallestPVCSize())
-	case action.DeleteStaleClaim, action.RecreateStatefulSet:
-		return ""
+		return advice.KeepVolumeSize.With("size", state.FormatQuantity(c.SmallestPVCSize()))
+	case action.DeleteStaleClaim, action.RecreateStatefulSet, action.VerifyBackup, action.IssueCertificates:
+		return advice.Advice{}
 	default:
-		return ", or revert the spec"
+		return advice.RevertSpecChange
 	}
 }
 
@@ -56,5 +62,3 @@ func describeRejectionImpact(rejected action.Action) string {
 		return "Everything else continues"
 	}
 }
-
-const OverrideAdvice = "Exempt the object from that policy or controller. Quorate tries again every minute."

@@ -3,17 +3,25 @@ package decision
 import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // BlockedDryRun is the result of a dry run whose restore could not begin. While the outage is new there is no result yet,
 // because the obstacle may be one slow answer.
-func BlockedDryRun(c *state.Cluster, obstacle string) RestoreStatus {
+func BlockedDryRun(c *state.Cluster, obstacle message.Message) RestoreStatus {
 	if c.OutageIsNew && c.IsFormed() {
-		return RestoreStatus{Reason: reason.MembersUnreachable, Message: "A member has just become unavailable. The dry run waits to see whether this lasts."}
+		return RestoreStatus{Reason: reason.MembersUnreachable, Message: message.New("A member has just become unavailable. The dry run waits to see whether this lasts")}
 	}
-	return RestoreStatus{Reason: reason.DryRunBlocked, Message: "A real restore could not begin now, and would report: " + obstacle}
+	obstacle = WithholdLastResorts(c, Decision{Message: obstacle}).Message
+	return RestoreStatus{Reason: reason.DryRunBlocked, Message: message.New("A real restore could not begin now").Join(obstacle.AsNote())}
+}
+
+// AsRestoreStatus returns the status of an EtcdRestore that waits for what d reports.
+func (d Decision) AsRestoreStatus(c *state.Cluster) RestoreStatus {
+	d = WithholdLastResorts(c, d)
+	return RestoreStatus{Blocked: d.Outcome == OutcomeBlocked, Reason: d.Reason, Message: d.Message}
 }
 
 // RestoreProgress is the step of an EtcdRestore, as its status.progress shows it.
@@ -32,7 +40,7 @@ type RestoreStatus struct {
 	// Failed is true if the EtcdRestore must never run, whatever happens to the cluster later.
 	Failed  bool
 	Reason  reason.Reason
-	Message string
+	Message message.Message
 	// Progress is set while the restore is running or is the next to run.
 	Progress *RestoreProgress
 	// PreviewedTimeline is the timeline that a dry run would replace.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
@@ -126,8 +127,8 @@ func discardFailedBootstrap(c *state.Cluster) *decision.Decision {
 	}
 	if m, found := list.First(authorized, state.Member.RefusesToStart); found {
 		return decision.Blocked(reason.MemberCannotStart, fmt.Sprintf(
-			"A volume of the failed bootstrap cannot be wiped: %s. It never served a client. Delete the PVC of %s, then its pod.",
-			m.NotReadyMessage(), m.Name))
+			"A volume of the failed bootstrap cannot be wiped: %s. It never served a client",
+			m.NotReadyMessage()), state.WithVolumesOf(advice.DiscardVolume, m).Proven())
 	}
 	isInBootstrap := func(m state.Member) bool { _, ok := bootstrap.GrantedVolumeID(m.Name); return ok }
 	if absent := state.MembersWithoutReport(list.Filter(c.Members, isInBootstrap)); len(absent) > 0 {
@@ -140,21 +141,19 @@ func discardFailedBootstrap(c *state.Cluster) *decision.Decision {
 // checkMembersCanStart blocks the bootstrap if an agent rejects its volume or its configuration.
 func checkMembersCanStart(candidates []state.Member) *decision.Decision {
 	if m, found := list.First(candidates, state.Member.RefusesToStart); found {
-		return decision.Blocked(reason.MemberCannotStart, fmt.Sprintf("%s (%s).", m.NotReadyMessage(), m.RefusalReason()))
+		return decision.Blocked(reason.MemberCannotStart, fmt.Sprintf("%s (%s)", m.NotReadyMessage(), m.RefusalReason()), state.AdviceFor(m)...).
+			OrInspect([]state.Member{m})
 	}
 	return nil
 }
 
 // awaitAgents waits until the pods of all initial members run and their agents answer.
 func awaitAgents(c *state.Cluster, candidates, absent []state.Member) *decision.Decision {
-	message := fmt.Sprintf("The cluster forms when all its pods are up. %d of %d pods are up.", len(candidates)-len(absent), c.TargetSize())
+	cause := fmt.Sprintf("The cluster forms when all its pods are up. %d of %d pods are up", len(candidates)-len(absent), c.TargetSize())
 	if len(absent) > 0 {
-		message += " Waiting for " + state.NotReadyMessages(absent) + "."
+		cause += ". Waiting for " + state.NotReadyMessages(absent)
 	}
-	if state.FirstProblemReason(absent) != "" {
-		message += decision.LastResort(c, rollbackAdvice(c))
-	}
-	return decision.AwaitMembers(absent, reason.PodsStarting, message)
+	return decision.AwaitMembers(absent, reason.PodsStarting, cause).Advise(rollbackAdvice(c).If(state.FirstProblemReason(absent) != ""))
 }
 
 // recordIfFormed records the cluster as formed once it answers a linearizable read with a cluster ID for which a

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -63,11 +64,8 @@ func awaitPVCDeletion(c *state.Cluster) *decision.Decision {
 		if m.PVC == nil || !m.PVC.Deleting {
 			continue
 		}
-		message := fmt.Sprintf("Waiting until PVC %q is deleted.", m.PVC.Name)
-		if m.Pod == state.PodRunning {
-			message += fmt.Sprintf(" Pod %q still uses it: delete that pod.", m.Name)
-		}
-		return decision.Wait(reason.WaitingForGarbageCollection, message)
+		return decision.Wait(reason.WaitingForGarbageCollection, fmt.Sprintf("Waiting until PVC %q is deleted", m.PVC.Name)).
+			Advise(advice.ReleaseDeletedPVCs.With("pods", m.Name).Proven().If(m.Pod == state.PodRunning))
 	}
 	return nil
 }
@@ -79,7 +77,10 @@ func checkNoUnreadPVCs(c *state.Cluster) *decision.Decision {
 		return nil
 	}
 	last := inherited[len(inherited)-1]
-	return decision.Blocked(reason.VolumeMismatch, unreadPVCMessage(c, last))
+	replicas := (slices.IndexFunc(c.Members, func(m state.Member) bool { return m.Name == last.Name }) + 1) | 1
+	return decision.Blocked(reason.VolumeMismatch, fmt.Sprintf(
+		"No new cluster is formed, because PVC %q is older than this EtcdCluster and may have data. No pod reads it while spec.replicas is %d",
+		last.PVC.Name, c.Replicas), advice.StartUnreadMember.With("replicas", replicas), advice.DeleteUnusedPVCs.With("pvcs", last.PVC.Name).Proven())
 }
 
 // resolveUnrecordedBootstrap resumes or fails an unfinished bootstrap that is stored on the volumes but not in the
@@ -137,10 +138,8 @@ func checkVolumesEmpty(candidates []state.Member) *decision.Decision {
 	for _, m := range candidates {
 		switch {
 		case m.Agent.Volume.Contents != memberapi.ContentsEmpty:
-			return decision.Blocked(reason.MemberCannotStart, fmt.Sprintf(
-				"%s: its volume %s holds etcd data that Quorate does not know. "+
-					"If the data is not needed, delete the PVC and then the pod. If it is, give the volume back to the pod that it belongs to.",
-				m.Name, m.Agent.Volume.ID))
+			return decision.Blocked(reason.MemberCannotStart, fmt.Sprintf("%s: its volume %s holds etcd data that Quorate does not know", m.Name, m.Agent.Volume.ID),
+				advice.ReturnVolume, state.WithVolumesOf(advice.DiscardVolume, m).Proven())
 		case m.Agent.State != memberapi.StateWaiting || m.Agent.Volume.ID == "":
 			return decision.Wait(reason.PodsStarting, fmt.Sprintf("Waiting for %s to report its volume.", m.NotReadyMessage()))
 		}
@@ -152,11 +151,4 @@ func asBootstrapMembers(members []state.Member) []state.BootstrapMember {
 	return list.Map(members, func(m state.Member) state.BootstrapMember {
 		return state.BootstrapMember{Name: m.Name, VolumeID: m.Agent.Volume.ID}
 	})
-}
-
-func unreadPVCMessage(c *state.Cluster, last state.Member) string {
-	return fmt.Sprintf(
-		"No new cluster is formed: PVC %q is older than this EtcdCluster and may have data. No pod reads it, "+
-			"because spec.replicas is %d. If the data is needed, raise spec.replicas so that %s starts. If not, delete the PVC.",
-		last.PVC.Name, c.Replicas, last.Name)
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/certificates"
@@ -67,8 +68,8 @@ func checkEnoughMarkablePVCs(c *state.Cluster, unmarked []state.Member) *decisio
 	}
 	return decision.Blocked(reason.MemberLost, fmt.Sprintf(
 		"The cluster has formed, but the PVCs of %s are being deleted, so it does not begin to serve clients. "+
-			"Delete these pods: the status then says how to recover.",
-		list.Join(state.MemberNames(deleted))))
+			"Once they are gone, the status says how to recover",
+		list.Join(state.MemberNames(deleted))), advice.ReleaseDeletedPVCs.With("pods", list.Join(state.MemberNames(deleted))).Proven())
 }
 
 // lateMembers returns the members of the bootstrap that have never started: they wait on the granted volume, it is

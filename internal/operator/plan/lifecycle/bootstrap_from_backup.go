@@ -4,10 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
@@ -15,33 +16,26 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// rollbackAdvice explains how to roll back an in-place restore. It returns "" for a new cluster.
-func rollbackAdvice(c *state.Cluster) string {
+// rollbackAdvice is for an in-place restore, during which the cluster serves no clients. There is none for a new cluster.
+func rollbackAdvice(c *state.Cluster) advice.Advice {
 	if record := c.Record.Restore; record.InProgress() {
-		return fmt.Sprintf(" The cluster serves no clients now. To return to the data that it had, delete EtcdRestore %q.", record.Name)
+		return advice.RollBackRestore.With("restore", record.Name)
 	}
-	return ""
+	return advice.Advice{}
 }
 
-// otherBackupAdvice explains how to correct a mistyped backup or store.
-func otherBackupAdvice(c *state.Cluster) string {
-	return cmp.Or(rollbackAdvice(c), " If you correct spec.bootstrap, Quorate tries again by itself.")
+// reportFailedSendJob is blocked by a Job that has failed or cannot run. Its last advice is for a mistyped backup or store.
+func reportFailedSendJob(c *state.Cluster, source *state.BackupSource, cause string) *decision.Decision {
+	return decision.Blocked(reason.RestoreFailed, cause, source.Advice...).
+		Advise(advice.RetryRestoreJob.With("job", source.Job), cmp.Or(rollbackAdvice(c).Proven(), advice.CorrectSpec.With("field", "spec.bootstrap, if that is the cause")))
 }
 
-// SkippedRestoreNote says that existing data took precedence over the backup. It returns "" if it did not.
-func SkippedRestoreNote(c *state.Cluster) string {
+// SkippedRestoreNote says that existing data took precedence over the backup. It is empty if it did not.
+func SkippedRestoreNote(c *state.Cluster) (m message.Message) {
 	if !c.RestoreSkipped {
-		return ""
+		return m
 	}
-	return " It serves the data that its PVCs already had: spec.bootstrap.restore applies only to empty volumes. " +
-		"To replace this data with the backup, apply an EtcdRestore (https://github.com/quorate/quorate/blob/main/docs/restore.md)."
-}
-
-func jobFieldPath(c *state.Cluster) string {
-	if c.Record.Restore.InProgress() {
-		return "spec.backup.job of the EtcdRestore"
-	}
-	return "spec.bootstrap.restore.job"
+	return m.Note("It serves the data that its PVCs already had, because spec.bootstrap.restore applies only to empty volumes").Advise(advice.StartFromBackup)
 }
 
 // copySnapshot stages the same snapshot on every volume before the bootstrap is recorded, so that no member can start
@@ -56,7 +50,7 @@ func copySnapshot(c *state.Cluster, candidates []state.Member) *decision.Decisio
 		return decision.Act(action.DeleteSendJob{}, reason.Restoring, fmt.Sprintf("The spec or the operator has changed. Replacing Job %q.", source.Job))
 	case source.State == state.JobFailed && source.Retryable: // The back-off between the Job's pods limits the rate.
 		return decision.Act(action.DeleteSendJob{}, reason.Restoring,
-			fmt.Sprintf("The store is not available: %s. Trying again.", strings.TrimSuffix(source.Failure, "."))+decision.LastResort(c, rollbackAdvice(c)))
+			fmt.Sprintf("The store is not available: %s. Trying again.", message.Clause(source.Failure))).Advise(source.Advice...).Advise(rollbackAdvice(c))
 	case source.StoreEmpty:
 		return nil
 	}
@@ -76,23 +70,19 @@ func runSendJob(c *state.Cluster, source *state.BackupSource, candidates []state
 		return decision.Act(action.DeleteSendJob{}, reason.Restoring,
 			fmt.Sprintf("Some volumes lack the snapshot (%s). Copying it again.", joinNamesWithoutSnapshot(candidates, source.SHA256)))
 	case source.State == state.JobFailed:
-		return decision.Blocked(reason.RestoreFailed, fmt.Sprintf(
-			"The backup %s cannot be restored: %s. No volume was changed. Fix the cause, then delete Job %q to try again.",
-			source.Location, strings.TrimSuffix(source.Failure, "."), source.Job)+otherBackupAdvice(c))
+		return reportFailedSendJob(c, source, fmt.Sprintf("The backup %s cannot be restored: %s. No volume was changed", source.Location, message.Clause(source.Failure)))
 	case source.State == state.JobRunning && source.PodProblem != "":
-		return decision.Blocked(reason.RestoreFailed, fmt.Sprintf(
-			"The pod that copies the backup %s to the members does not run: %s. "+
-				"If the pod's settings are the cause, correct %s. To start another pod, delete Job %q.",
-			source.Location, strings.TrimSuffix(source.PodProblem, "."), jobFieldPath(c), source.Job)+otherBackupAdvice(c))
+		return reportFailedSendJob(c, source,
+			fmt.Sprintf("The pod that copies the backup %s to the members does not run: %s", source.Location, message.Clause(source.PodProblem)))
 	case source.State == state.JobRunning && source.Failure != "":
-		return decision.Wait(reason.Restoring, fmt.Sprintf(
-			"%s An attempt failed: %s. It is tried again.", activity, strings.TrimSuffix(source.Failure, "."))+decision.LastResort(c, rollbackAdvice(c)))
+		return decision.Wait(reason.Restoring, activity).Note("An attempt failed: "+message.Clause(source.Failure), "It is tried again").
+			Advise(source.Advice...).Advise(rollbackAdvice(c))
 	case source.State == state.JobRunning:
 		return decision.Wait(reason.Restoring, activity)
 	case source.MissingInput != nil && source.MissingInput.Transient:
-		return decision.Wait(source.MissingInput.Reason, source.MissingInput.Message+decision.LastResort(c, rollbackAdvice(c)))
+		return decision.AwaitProblem(source.MissingInput, "").Advise(rollbackAdvice(c))
 	case source.MissingInput != nil:
-		return decision.Blocked(source.MissingInput.Reason, source.MissingInput.Message+rollbackAdvice(c))
+		return decision.AwaitProblem(source.MissingInput, "").Advise(rollbackAdvice(c).Proven())
 	}
 	return decision.Act(action.SendSnapshot{Members: asBootstrapMembers(candidates)}, reason.Restoring, activity)
 }
@@ -120,8 +110,12 @@ func checkBackupVersion(c *state.Cluster, source *state.BackupSource) *decision.
 	if err != nil || !ok || slices.Contains(from.ReaderLines(), to.Line()) {
 		return nil
 	}
-	return decision.Blocked(reason.IncompatibleVersion, fmt.Sprintf(
-		"The backup %s was made by etcd %s, and etcd %s cannot read it. %s", source.Location, source.Version, c.Version, from.RestoreAdvice()))
+	fix := advice.ConvertData.With("oldest", etcd.OldestReadable.Line(), "newest", slices.Max(etcd.SupportedLines()))
+	if lines := from.ReaderLines(); len(lines) > 0 {
+		fix = advice.ChangeVersion.With("version", lines[len(lines)-1])
+	}
+	return decision.Blocked(reason.IncompatibleVersion,
+		fmt.Sprintf("The backup %s was made by etcd %s, and etcd %s cannot read it", source.Location, source.Version, c.Version), fix)
 }
 
 // hasSnapshot reports whether the complete snapshot is on the member's volume, either staged or being restored.

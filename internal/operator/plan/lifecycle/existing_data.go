@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
@@ -41,7 +42,7 @@ func AdoptExistingData(c *state.Cluster) *decision.Decision {
 		}
 	}
 	if len(conflicting) > 0 {
-		return decision.Blocked(reason.VolumeMismatch, clusterIDConflictMessage(c, clusterID, evidence[0], conflicting))
+		return reportClusterIDConflict(c, clusterID, evidence[0], conflicting)
 	}
 	return recordTimeline(c, latest.ID, evidence)
 }
@@ -77,7 +78,7 @@ func membersYetToReport(c *state.Cluster) []state.Member {
 	})
 }
 
-func clusterIDConflictMessage(c *state.Cluster, clusterID etcd.ClusterID, first state.FormedEvidence, conflicting []state.FormedEvidence) string {
+func reportClusterIDConflict(c *state.Cluster, clusterID etcd.ClusterID, first state.FormedEvidence, conflicting []state.FormedEvidence) *decision.Decision {
 	source, recorded := first.Source, c.IsFormed()
 	if recorded {
 		source = "the EtcdCluster's status"
@@ -85,20 +86,10 @@ func clusterIDConflictMessage(c *state.Cluster, clusterID etcd.ClusterID, first 
 	conflicts := list.Map(conflicting, func(e state.FormedEvidence) string {
 		return fmt.Sprintf("%s belongs to cluster %s", e.Source, e.ClusterID)
 	})
+	d := decision.Blocked(reason.VolumeMismatch,
+		fmt.Sprintf("According to %s this is cluster %s, but %s. Quorate changes nothing", source, clusterID, strings.Join(conflicts, " and ")))
 	if recorded && len(conflicting) > 1 {
-		return fmt.Sprintf(
-			"According to %s this is cluster %s, but %s. Quorate changes nothing. "+
-				"Do not delete these volumes: probably somebody has changed annotations, and the status is wrong. "+
-				"Correct the annotation etcd.quorate.dev/formed on all PVCs. Then have the status rebuilt from them, which changes no data: "+
-				"run `kubectl patch etcd %s --subresource=status --type merge -p '{\"status\":{\"clusterID\":null}}'`.",
-			source, clusterID, strings.Join(conflicts, " and "), c.Members[0].ClusterName())
+		return d.Note("Probably somebody has changed annotations, and the status is wrong").Advise(advice.RebuildStatus)
 	}
-	advice := ""
-	if !recorded {
-		advice = "If only the annotation etcd.quorate.dev/formed of a PVC is wrong, correct it. "
-	}
-	return fmt.Sprintf(
-		"According to %s this is cluster %s, but %s. Quorate changes nothing. %sIf a volume belongs to another cluster, keep its data: "+
-			"set the reclaim policy of its PersistentVolume to Retain.",
-		source, clusterID, strings.Join(conflicts, " and "), advice) + decision.LastResort(c, " Then delete the PVC and its pod: the member gets a new volume.")
+	return d.Advise(advice.CorrectPVCAnnotation.If(!recorded), advice.ReturnVolume, advice.DiscardVolume)
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
@@ -33,19 +35,28 @@ func HibernateOrWake(c *state.Cluster) *decision.Decision {
 	if running := c.MembersWithPods(); len(running) > 0 {
 		return decision.AwaitPodTermination(running, reason.Hibernating, fmt.Sprintf("Waiting for the pods of %s to stop.", list.Join(state.MemberNames(running))))
 	}
-	message := "All pods are stopped. Volumes and certificates are kept. Set spec.hibernated to false to wake the cluster."
+	m := message.New("All pods are stopped, because spec.hibernated is true. Volumes and certificates are kept", advice.Wake)
 	switch record := c.Record.Restore; {
 	case c.WasFormed() && !slices.ContainsFunc(c.Members, state.HasPVC):
-		message = allPVCsDeletedMessage
+		m = message.New("All pods are stopped, and all PVCs were deleted. Unless you still have the volumes, the cluster needs a restore after it wakes",
+			advice.ReturnVolume, advice.Wake)
 	case c.WasFormed() && c.Fence() != c.OwnFence() && c.Fence() != 0:
-		message = "A move to another cluster has stopped all pods. Volumes and certificates are kept." + movedAwayAdvice(c)
+		m = message.New("A move to another cluster has stopped all pods. Volumes and certificates are kept", movedAwayAdvice(c)...)
 	case c.WasFormed():
 	case record.InProgress():
-		message = fmt.Sprintf("No pod runs, and EtcdRestore %q is not complete. The former data is kept. Set spec.hibernated to false to continue.", record.Name)
+		m = message.Newf("No pod runs, and EtcdRestore %q is not complete. The former data is kept", record.Name).Advise(advice.Wake)
 	default:
-		message = "No pod runs, and the cluster was never formed. Set spec.hibernated to false to form it."
+		m = message.New("No pod runs, and the cluster was never formed", advice.Wake)
 	}
-	return &decision.Decision{Outcome: decision.OutcomeSteady, Reason: reason.Hibernated, Message: message}
+	return &decision.Decision{Outcome: decision.OutcomeSteady, Reason: reason.Hibernated, Message: m}
+}
+
+// DelayedHibernationNote explains why spec.hibernated has no effect yet.
+func DelayedHibernationNote(c *state.Cluster, _ decision.Decision) (n decision.Note) {
+	if c.IsHibernationDelayed() {
+		n.Message = n.Note("The cluster is not hibernated yet: the PVC of a member was deleted, and its data would end with its pod")
+	}
+	return n
 }
 
 // podsToWake returns the number of pods that is needed to mount every PVC that may store a member.
@@ -60,7 +71,3 @@ func podsToWake(c *state.Cluster) int {
 	}
 	return c.Replicas
 }
-
-const allPVCsDeletedMessage = "All pods are stopped, and all PVCs were deleted: the cluster has no data. " +
-	"If you still have the volumes, bind them again (https://github.com/quorate/quorate/blob/main/docs/volumes.md#bind-a-volume-again). " +
-	"If not, set spec.hibernated to false and restore a backup."

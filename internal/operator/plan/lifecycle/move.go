@@ -4,14 +4,16 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
+	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -23,8 +25,8 @@ func beginFromSource(c *state.Cluster, candidates []state.Member) *decision.Deci
 	switch snapshot := state.CommonSnapshot(candidates); {
 	case snapshot == nil:
 	case c.NewVolumeQuota > 0 && snapshot.Size > c.NewVolumeQuota:
-		return decision.Blocked(reason.MoveFailed, fmt.Sprintf("The database of the old etcd has %s, and this cluster would refuse writes above %s. "+
-			"Raise spec.etcd.quotaBackend and spec.storage.size.", state.FormatMiB(snapshot.Size), state.FormatMiB(c.NewVolumeQuota)))
+		return decision.Blocked(reason.MoveFailed, fmt.Sprintf("The database of the old etcd has %s, and this cluster would refuse writes above %s",
+			state.FormatMiB(snapshot.Size), state.FormatMiB(c.NewVolumeQuota)), c.QuotaAdvice(2*snapshot.Size>>20<<20, 0))
 	case slices.Contains(snapshot.Fences, c.Move.Fence):
 		return decision.Act(action.BeginBootstrap{
 			Members: asBootstrapMembers(candidates), Restore: &memberapi.Restore{SHA256: snapshot.SHA256},
@@ -40,13 +42,13 @@ func runMoveJob(c *state.Cluster, job *state.BackupSource, candidates []state.Me
 	case job.JobOutdated:
 		return decision.Act(action.DeleteSendJob{}, reason.Moving, fmt.Sprintf("The spec, a volume or the operator has changed. Replacing Job %q.", job.Job))
 	case job.State == state.JobFailed:
-		return decision.Blocked(reason.MoveFailed, fmt.Sprintf("The old etcd cannot be copied: %s. Fix the cause, then delete Job %q to try again.",
-			strings.TrimSuffix(job.Failure, "."), job.Job))
+		return decision.Blocked(reason.MoveFailed, "The old etcd cannot be copied: "+message.Clause(job.Failure), job.Advice...).
+			Advise(advice.RetryRestoreJob.With("job", job.Job))
 	case job.PodProblem != "":
-		return decision.Blocked(reason.MoveFailed, fmt.Sprintf("The pod that copies the old etcd does not run: %s. If its settings are the cause, "+
-			"correct spec.bootstrap.from.job.", strings.TrimSuffix(job.PodProblem, ".")))
+		return decision.Blocked(reason.MoveFailed, "The pod that copies the old etcd does not run: "+message.Clause(job.PodProblem), job.Advice...).
+			Advise(advice.CorrectSpec.With("field", "spec.bootstrap.from.job, if that is the cause"))
 	case phase == state.MoveRehearsed:
-		return decision.Wait(reason.Moving, "The rehearsal has succeeded. The members start once the writes of the old etcd are stopped."+moveAdvice(c))
+		return decision.Wait(reason.Moving, "The rehearsal has succeeded. The members start once the writes of the old etcd are stopped").Advise(moveAdvice(c)...)
 	case job.State == state.JobRunning, phase == state.MoveCopying:
 		return decision.Wait(reason.Moving, "Copying the old etcd to the members.")
 	case job.State == state.JobSucceeded:
@@ -68,7 +70,7 @@ func HoldFencedCluster(c *state.Cluster) *decision.Decision {
 	case c.IsOtherSideStopped(fence):
 		return decision.Act(action.DisarmCorrupt{ID: etcd.MemberID(fence)}, reason.Moving, "The other side of the move has stopped. Accepting writes.")
 	}
-	return decision.Blocked(reason.MovedAway, "A move to another cluster has stopped the writes of this one."+movedAwayAdvice(c))
+	return decision.Blocked(reason.MovedAway, "A move to another cluster has stopped the writes of this one", movedAwayAdvice(c)...)
 }
 
 // CheckFenceNotRequired blocks a restore or a recovery while the other side of a move may run. Restored data has no fence, and a
@@ -79,22 +81,21 @@ func CheckFenceNotRequired(c *state.Cluster) *decision.Decision {
 	case fence == 0:
 		return nil
 	case fence == c.OwnFence() && (c.HasQuorum() || c.Hibernated):
-		return decision.Blocked(reason.MoveFenced, cause+moveAdvice(c))
+		return decision.Blocked(reason.MoveFenced, cause, moveAdvice(c)...)
 	case c.HasQuorum() || c.Hibernated:
-		return decision.Blocked(reason.MoveFenced, cause+movedAwayAdvice(c))
+		return decision.Blocked(reason.MoveFenced, cause, movedAwayAdvice(c)...)
 	case fence == c.OwnFence():
-		return decision.BlockedOnceLasted(c, reason.MoveFenced, cause, "Cancel the move with `kubectl quorate import --undo`. "+
-			"Only if the old etcd will never run again, set the annotation etcd.quorate.dev/source-stopped="+c.SourceStoppedValue()+" instead.")
+		return decision.Blocked(reason.MoveFenced, cause, withImportCommand(c, advice.UndoMove), advice.ConfirmSourceStopped.With("value", c.SourceStoppedValue())).
+			IfLasting()
 	default:
-		return decision.BlockedOnceLasted(c, reason.MoveFenced, cause, "The new cluster may have the newest data. Only to give that up, delete its EtcdCluster and "+
-			"wait until its pods are gone. Then set the annotation etcd.quorate.dev/target-stopped="+fence.String()+" on this cluster.")
+		return decision.Blocked(reason.MoveFenced, cause, advice.BringMembersBack, advice.ConfirmTargetStopped.With("value", fence)).IfLasting()
 	}
 }
 
 // movedAwayAdvice is the next step for the source of a move. The plugin removes its command when the move is complete.
-func movedAwayAdvice(c *state.Cluster) string {
-	if c.Move.Command == "" {
-		return " Use the new cluster, and delete this one."
+func movedAwayAdvice(c *state.Cluster) []advice.Advice {
+	if len(c.Move.Arguments) == 0 {
+		return []advice.Advice{advice.UseNewCluster}
 	}
 	return moveAdvice(c)
 }
@@ -108,21 +109,25 @@ func openMovedCluster(c *state.Cluster) *decision.Decision {
 		return CheckFenceNotRequired(c)
 	case !hasLeader:
 		return decision.Wait(reason.Moving, fmt.Sprintf("The cluster accepts no writes until the move is complete, and has no leader. Waiting for %s.",
-			cmp.Or(state.NotReadyMessages(slices.DeleteFunc(c.MembersWithPods(), state.Member.IsHealthy)), "its pods"))+moveAdvice(c))
+			cmp.Or(state.NotReadyMessages(slices.DeleteFunc(c.MembersWithPods(), state.Member.IsHealthy)), "its pods"))).
+			Advise(state.AdviceFor(c.Members...)...).Advise(moveAdvice(c)...)
 	case c.Move.SourceStopped == want:
 		return decision.Act(action.OpenCluster{Leader: leader.Name, ClusterID: c.Record.ClusterID, Fence: c.OwnFence()}, reason.Moving,
 			fmt.Sprintf("The old etcd has stopped at revision %d. Accepting writes.", c.MoveRevision()))
 	case c.Move.SourceStopped != "":
 		return decision.Blocked(reason.MoveFailed, fmt.Sprintf("The annotation etcd.quorate.dev/source-stopped is %q, but the fence and the revision of the copy "+
-			"are %q. The copy may lack writes, so the cluster accepts none. Remove the annotation.", c.Move.SourceStopped, want)+moveAdvice(c))
+			"are %q. The copy may lack writes, so the cluster accepts none.", c.Move.SourceStopped, want), advice.RemoveSourceStopped).Advise(moveAdvice(c)...)
 	case c.BackupSource != nil && c.BackupSource.State == state.JobRunning:
 		return decision.Act(action.DeleteSendJob{}, reason.Moving, fmt.Sprintf("The members have started. Job %q is no longer needed.", c.BackupSource.Job))
 	}
-	return decision.Wait(reason.Moving, "The cluster serves reads, and accepts writes once the old etcd has stopped."+moveAdvice(c))
+	return decision.Wait(reason.Moving, "The cluster serves reads, and accepts writes once the old etcd has stopped").Advise(moveAdvice(c)...)
 }
 
-// moveAdvice names the command that continues or undoes a move.
-func moveAdvice(c *state.Cluster) string {
-	return fmt.Sprintf(" If the move was interrupted, continue it with `%s`, or add --undo to cancel it.",
-		cmp.Or(c.Move.Command, "kubectl quorate import"))
+// moveAdvice is to continue or to undo a move. Undoing it loses nothing, because the command checks the state of both sides.
+func moveAdvice(c *state.Cluster) []advice.Advice {
+	return []advice.Advice{withImportCommand(c, advice.ContinueMove), withImportCommand(c, advice.UndoMove).Proven()}
+}
+
+func withImportCommand(c *state.Cluster, a advice.Advice) advice.Advice {
+	return a.With("namespace", c.Move.Namespace, "flags", list.Join(c.Move.Arguments))
 }

@@ -4,13 +4,14 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 func BackupDryRun(c *state.Cluster, request *state.RestoreRequest) decision.RestoreStatus {
-	if problem := RestoreBlocker(c, request); problem != nil {
-		return decision.BlockedDryRun(c, problem.Message)
+	if d := CheckRestoreCanBegin(c, request); d != nil {
+		return decision.BlockedDryRun(c, d.Message)
 	}
 	if job := request.Verification.State; request.SelectedByJob && job != state.JobSucceeded {
 		status := VerificationStatus(c, request)
@@ -18,19 +19,19 @@ func BackupDryRun(c *state.Cluster, request *state.RestoreRequest) decision.Rest
 			return decision.RestoreStatus{Reason: reason.DryRunBlocked, Message: status.Message}
 		}
 		if status.NeedsPreviewJob = job == ""; !status.Blocked {
-			status.Message = fmt.Sprintf("Selecting the backup %s. The cluster is not changed.", request.BackupSource.Location)
+			status.Message = message.Newf("Selecting the backup %s. The cluster is not changed.", request.BackupSource.Location)
 		}
 		return status
 	}
 	status := decision.RestoreStatus{
 		Reason: reason.DryRun, PreviewedPoint: request.Reached,
-		Message: fmt.Sprintf(
+		Message: message.Newf(
 			"%s Quorate would first verify the backup %s. Then all members would stop, and the cluster would form again on new volumes, "+
 				"with spec.replicas %d. Name, Services and certificates stay. The old volumes would be kept.",
 			describeLoss(c, request), request.BackupSource.Location, c.Replicas),
 	}
 	if request.BackupSource.OriginUnchecked {
-		status.Message += " The store requires no signature, so anyone who can write to it may have made this backup."
+		status.Message = status.Message.Note("The store requires no signature, so anyone who can write to it may have made this backup")
 	}
 	return status
 }
@@ -47,7 +48,7 @@ func describeLoss(c *state.Cluster, request *state.RestoreRequest) string {
 	switch {
 	case c.HasTwoHistories():
 		return "All writes that the backup lacks would be lost. They cannot be counted, because the cluster has two histories. " +
-			"First save the data of any member that its condition Stalled names."
+			"Its condition Stalled names the members that may have writes worth saving."
 	case revision == 0:
 		return lost + ". No member reports its revision, so they cannot be counted."
 	case request.BackupTimeline == 0:

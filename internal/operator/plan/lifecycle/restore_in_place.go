@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
@@ -47,7 +49,7 @@ func beginRestore(c *state.Cluster) *decision.Decision {
 	if d := checkNoAbandonedRestore(c); d != nil && !mustReadPVCsFirst(c) {
 		return d
 	}
-	if request == nil || request.FromSurvivor || c.IsRestoreCompleted(request) || RestoreBlocker(c, request) != nil {
+	if request == nil || request.FromSurvivor || c.IsRestoreCompleted(request) || CheckRestoreCanBegin(c, request) != nil {
 		return nil
 	}
 	if request.Verification.State == "" || request.Verification.State == state.JobSucceeded && request.Verification.Expired {
@@ -92,8 +94,8 @@ func checkNewEpochUnused(c *state.Cluster, record *state.RestoreRecord) *decisio
 	}
 	return decision.Blocked(reason.VolumeMismatch, fmt.Sprintf(
 		"EtcdRestore %q needs new volumes, but PVC %s exists already and may have data. "+
-			"Delete the EtcdRestore and apply it again: it then uses other names.",
-		record.Name, list.JoinQuoted(epochPVCNames(existing))))
+			"An EtcdRestore that is applied again uses other names",
+		record.Name, list.JoinQuoted(epochPVCNames(existing))), advice.DeleteRestore.With("restore", record.Name).Proven())
 }
 
 // stopForRestore stops all members, and then switches to the new epoch. Every member must have stopped, because two
@@ -147,7 +149,7 @@ func awaitAllPodsStopped(c *state.Cluster, record *state.RestoreRecord) *decisio
 	}
 	return decision.AwaitPodTermination(running, reason.StoppingForRestore, fmt.Sprintf(
 		"EtcdRestore %q waits for the pods of %s to stop. Clients are served again after the restore.",
-		record.Name, list.Join(state.MemberNames(running)))+decision.LastResort(c, " To roll back, delete the EtcdRestore."))
+		record.Name, list.Join(state.MemberNames(running)))).Advise(rollbackAdvice(c))
 }
 
 // switchVolumes recreates the StatefulSet for the bootstrap on the new volumes. If the EtcdRestore was deleted, it
@@ -200,15 +202,15 @@ func DeleteExpiredVolumes(c *state.Cluster) *decision.Decision {
 		fmt.Sprintf("Deleting PVC %s from before a restore: the time to keep them is over.", list.JoinQuoted(epochPVCNames(expired))))
 }
 
-// UnusedPVCsNote lists the PVCs that are not in use and will not be deleted automatically. It returns "" if there are none.
-func UnusedPVCsNote(c *state.Cluster) string {
+// UnusedPVCsNote lists the PVCs that are not in use and will not be deleted automatically. It is empty if there are none.
+func UnusedPVCsNote(c *state.Cluster) (m message.Message) {
 	unused := slices.Concat(
 		epochPVCNames(list.Filter(c.OtherEpochPVCs, func(pvc state.EpochPVC) bool { return !pvc.HasExpiry && !pvc.Deleting })),
 		state.PVCNames(list.Filter(c.Members, func(m state.Member) bool { return m.HasUnreadPVC() && !c.IsListed(m) })))
 	if len(unused) == 0 || c.Record.Restore.InProgress() {
-		return ""
+		return m
 	}
-	return fmt.Sprintf(" Not in use, and kept without a time limit: PVC %s. Delete what nobody needs.", list.JoinQuoted(unused))
+	return m.Note("Not in use, and kept without a time limit: PVC " + list.JoinQuoted(unused)).Advise(advice.DeleteUnusedPVCs.With("pvcs", list.Join(unused)).Proven())
 }
 
 func epochPVCNames(pvcs []state.EpochPVC) []string {

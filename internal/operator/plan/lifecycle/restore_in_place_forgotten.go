@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
@@ -39,10 +39,10 @@ func mayHaveUnreadData(c *state.Cluster) bool {
 // reportUnlabeledPVCs keeps all pods from starting while PVCs without Quorate's labels, which the operator normally
 // does not see, may have newer data.
 func reportUnlabeledPVCs(unlabeled state.UnlabeledPVCs) *decision.Decision {
-	return decision.Blocked(reason.VolumeMismatch, fmt.Sprintf(
-		"No member starts: PVC %s may have this cluster's data, but Quorate's labels are missing. "+
-			"Delete those whose data is not needed. To start on the latest of them, run `kubectl label --overwrite pvc %s %s`.",
-		list.JoinQuoted(epochPVCNames(unlabeled.PVCs)), strings.Join(epochPVCNames(unlabeled.PVCs), " "), unlabeled.MissingLabels))
+	names := epochPVCNames(unlabeled.PVCs)
+	return decision.Blocked(reason.VolumeMismatch,
+		fmt.Sprintf("No member starts, because PVC %s may have this cluster's data, but lacks Quorate's labels", list.JoinQuoted(names)),
+		advice.LabelPVCs.With("pvcs", list.Join(names), "labels", list.Join(unlabeled.MissingLabels)))
 }
 
 // useLatestVolumes switches to the latest epoch that the PVCs show. Pods on older volumes must stop first, because
@@ -66,11 +66,12 @@ func useLatestVolumes(c *state.Cluster) *decision.Decision {
 // reportOutdatedStatus reports a status that refers to the volumes from before a restore. It blocks only if a later
 // epoch has formed, because the PVCs may briefly look superseded after a rollback.
 func reportOutdatedStatus(c *state.Cluster) *decision.Decision {
-	message := outdatedStatusMessage(c)
+	cause := fmt.Sprintf("According to the EtcdCluster's status this is cluster %s on its volumes from before a restore (epoch %d). Quorate changes nothing",
+		c.Record.ClusterID, c.Record.Epoch)
 	if slices.ContainsFunc(c.OtherEpochPVCs, func(pvc state.EpochPVC) bool { return pvc.ClusterID != 0 && pvc.Epoch > c.Record.Epoch }) {
-		return decision.Blocked(reason.VolumesSuperseded, message)
+		return decision.Blocked(reason.VolumesSuperseded, cause, advice.ReapplyCluster.Proven())
 	}
-	return decision.Wait(reason.VolumesSuperseded, message)
+	return decision.Wait(reason.VolumesSuperseded, cause).Advise(advice.ReapplyCluster)
 }
 
 // checkNoAbandonedRestore blocks a bootstrap on the volumes of a restore whose EtcdRestore no longer exists.
@@ -79,14 +80,13 @@ func checkNoAbandonedRestore(c *state.Cluster) *decision.Decision {
 	if request := c.RestoreRequest; c.IsFormed() || len(oldPVCs) == 0 || request != nil && !request.FromSurvivor {
 		return nil
 	}
-	rollbackSteps := fmt.Sprintf(
-		"set spec.storage.whenDeleted to Retain, remove the annotation etcd.quorate.dev/superseded-by-epoch from PVC %s, "+
-			"then delete this EtcdCluster and apply it again.",
-		list.JoinQuoted(epochPVCNames(c.SupersededPVCs())))
+	format := "The restore of cluster %s was interrupted, because its EtcdRestore was deleted. The old volumes are still there"
 	if oldPVCs[0].HasExpiry { // Only a completed restore sets an expiry on the old PVCs.
-		return decision.Blocked(reason.VolumesSuperseded, latestVolumesLostMessage(oldPVCs, rollbackSteps))
+		format = "The volumes with this cluster's latest data are gone. Those from before its last restore are still there, with the older data of cluster %s"
 	}
-	return decision.Blocked(reason.VolumesSuperseded, abandonedRestoreMessage(oldPVCs, rollbackSteps))
+	return decision.Blocked(reason.VolumesSuperseded, fmt.Sprintf(format, oldPVCs[0].ClusterID),
+		advice.ApplyRestoreAgain.With("timeline", c.TimelineToReplace()).Proven(),
+		advice.ReturnToOldVolumes.With("pvcs", list.Join(epochPVCNames(c.SupersededPVCs()))).Proven())
 }
 
 // awaitRestoreResumption reserves the new volumes for a restore whose record was lost, until its EtcdRestore can
@@ -96,17 +96,15 @@ func awaitRestoreResumption(c *state.Cluster) *decision.Decision {
 	if request == nil || request.FromSurvivor || c.Record.Restore.InProgress() || len(oldPVCs) == 0 || mayHaveUnreadData(c) {
 		return nil
 	}
-	message := fmt.Sprintf("The restore of the cluster with ID %s was interrupted. The old volumes are still there.", oldPVCs[0].ClusterID)
+	cause := fmt.Sprintf("The restore of cluster %s was interrupted. The old volumes are still there", oldPVCs[0].ClusterID)
 	if oldPVCs[0].HasExpiry {
-		message = "No volume is known to have this cluster's latest data."
+		cause = "No volume is known to have this cluster's latest data"
 	}
-	if RestoreBlocker(c, request) == nil && !VerificationStatus(c, request).Blocked {
-		return decision.Wait(reason.VerifyingBackup, fmt.Sprintf("%s EtcdRestore %q continues once its backup is verified.", message, request.Name))
+	if CheckRestoreCanBegin(c, request) == nil && !VerificationStatus(c, request).Blocked {
+		return decision.Wait(reason.VerifyingBackup, cause).Note(fmt.Sprintf("EtcdRestore %q continues once its backup is verified", request.Name))
 	}
-	return decision.Blocked(reason.VolumesSuperseded, fmt.Sprintf(
-		"%s EtcdRestore %q cannot continue: kubectl describe etcdrestore says why. "+
-			"Fix that, or delete the EtcdRestore. That deletes no old data, and this message then says how to return to it.",
-		message, request.Name))
+	return decision.Blocked(reason.VolumesSuperseded, cause, advice.ShowRestore.With("restore", request.Name), advice.DeleteRestore.With("restore", request.Name).Proven()).
+		Note(fmt.Sprintf("EtcdRestore %q cannot continue. Without it, the old data is kept, and this message says how to return to it", request.Name))
 }
 
 // checkNoOlderEpochData blocks a bootstrap while volumes from before a restore exist. Regardless of their annotations,
@@ -119,37 +117,8 @@ func checkNoOlderEpochData(c *state.Cluster) *decision.Decision {
 	newestEpoch := slices.MaxFunc(oldPVCs, func(a, b state.EpochPVC) int { return a.Epoch - b.Epoch }).Epoch
 	// Name only the newest of these epochs. The annotations of earlier ones keep them out of use.
 	oldPVCs = list.Filter(oldPVCs, func(pvc state.EpochPVC) bool { return pvc.Epoch == newestEpoch })
-	return decision.Blocked(reason.VolumeMismatch, olderEpochDataMessage(c, oldPVCs))
-}
-
-func outdatedStatusMessage(c *state.Cluster) string {
-	return fmt.Sprintf(
-		"According to the EtcdCluster's status this is cluster %s on its volumes from before a restore (epoch %d). "+
-			"Quorate changes nothing. To use the later volumes, set spec.storage.whenDeleted to Retain, "+
-			"delete this EtcdCluster, and apply it again without a status.",
-		c.Record.ClusterID, c.Record.Epoch)
-}
-
-func latestVolumesLostMessage(oldPVCs []state.EpochPVC, rollbackSteps string) string {
-	return fmt.Sprintf(
-		"The volumes with this cluster's latest data are gone. Those from before its last restore are still there, "+
-			"with the older data of cluster %s. To restore a backup, apply a new EtcdRestore that replaces this timeline. To return to the older data, %s",
-		oldPVCs[0].ClusterID, rollbackSteps)
-}
-
-func abandonedRestoreMessage(oldPVCs []state.EpochPVC, rollbackSteps string) string {
-	return fmt.Sprintf(
-		"The restore of the cluster with ID %s was interrupted, because its EtcdRestore was deleted. "+
-			"The old volumes are still there. To finish the restore, apply the EtcdRestore again. To return to the old data, %s",
-		oldPVCs[0].ClusterID, rollbackSteps)
-}
-
-func olderEpochDataMessage(c *state.Cluster, oldPVCs []state.EpochPVC) string {
-	return fmt.Sprintf(
-		"No new cluster is formed: PVC %s from before a restore may have data, and no cluster has formed on the newer PVC %s. "+
-			"To use the older PVCs: (1) set spec.storage.whenDeleted to Retain; "+
-			"(2) remove the annotation etcd.quorate.dev/superseded-by-epoch from them, if they have it; "+
-			"(3) delete this EtcdCluster and the newer PVCs; (4) apply the EtcdCluster again. "+
-			"If their data is not needed, delete the older PVCs.",
-		list.JoinQuoted(epochPVCNames(oldPVCs)), list.JoinQuoted(state.PVCNames(list.Filter(c.Members, state.HasPVC))))
+	return decision.Blocked(reason.VolumeMismatch, fmt.Sprintf(
+		"No new cluster is formed, because PVC %s from before a restore may have data, and no cluster has formed on the newer PVC %s",
+		list.JoinQuoted(epochPVCNames(oldPVCs)), list.JoinQuoted(state.PVCNames(list.Filter(c.Members, state.HasPVC)))),
+		advice.UseOlderPVCs.Proven(), advice.DeleteUnusedPVCs.With("pvcs", list.Join(epochPVCNames(oldPVCs))).Proven())
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/certificates"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
@@ -13,61 +15,59 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// RestoreBlocker returns the problem that keeps a restore from a backup from starting, or nil if it can start.
-func RestoreBlocker(c *state.Cluster, request *state.RestoreRequest) *state.Problem {
+// CheckRestoreCanBegin blocks or waits while a restore from a backup cannot start.
+func CheckRestoreCanBegin(c *state.Cluster, request *state.RestoreRequest) *decision.Decision {
 	switch fenced := CheckFenceNotRequired(c); {
 	case fenced != nil:
-		return &state.Problem{Reason: fenced.Reason, Message: fenced.Message, Transient: fenced.Outcome == decision.OutcomeWait}
+		return fenced
 	case c.Hibernated:
-		return &state.Problem{Reason: reason.Hibernated, Message: "The cluster is hibernated. Set spec.hibernated to false: the restore then begins."}
+		return decision.Blocked(reason.Hibernated, "The cluster is hibernated. The restore begins when it wakes", advice.Wake)
 	case c.TimelineToReplace() == 0:
-		return &state.Problem{Reason: reason.Forming, Transient: true, Message: NotFormedMessage}
+		return AwaitFirstTimeline()
 	case mayHaveUnreadData(c):
-		return &state.Problem{
-			Reason:    reason.PodsStarting,
-			Transient: true,
-			Message: "The restore begins once the cluster's pods have reported what their volumes hold. " +
-				"The EtcdCluster's condition Ready says what it waits for.",
-		}
+		return decision.Wait(reason.PodsStarting, "The restore begins once the cluster's pods have reported what their volumes hold").Advise(advice.ShowStatus)
 	case request.BackupSource.MissingInput != nil:
-		return request.BackupSource.MissingInput
+		return decision.AwaitProblem(request.BackupSource.MissingInput, "")
 	case request.QuotaShortage != "" && c.IsFormed():
-		return &state.Problem{Reason: reason.QuotaExceeded, Message: restoreQuotaMessage(request.QuotaShortage)}
+		return decision.Blocked(reason.QuotaExceeded,
+			"The restore needs new volumes beside the old ones, and a Job beside the new members. There is no quota for that: "+request.QuotaShortage,
+			advice.RaiseResourceQuota)
 	case request.PVCRejection != "" && c.IsFormed():
-		return &state.Problem{
-			Reason: reason.RestoreFailed,
-			Message: fmt.Sprintf("The restore must annotate the old PVCs and create new ones. %s. Change the LimitRange: the restore then begins.",
-				request.PVCRejection),
-		}
+		return decision.Blocked(reason.RestoreFailed, "The restore must annotate the old PVCs and create new ones. "+request.PVCRejection, advice.AllowRequest)
 	case request.StatefulSetRejection != "":
-		return &state.Problem{Reason: reason.RestoreFailed, Message: statefulSetRejectedMessage(request.StatefulSetRejection)}
+		return decision.Blocked(reason.RestoreFailed,
+			"The restore must create the StatefulSet again. The API server refused that in a dry run: "+message.Clause(request.StatefulSetRejection), advice.AllowRequest)
 	}
-	if d := cmp.Or(
+	return cmp.Or(
 		checkSpecCanStart(c),
 		certificates.CheckCertificatesForRestart(c),
 		checkOldDataSurvivesStop(c),
 		checkPodsReachable(c),
 		checkBackupVersion(c, &state.BackupSource{Location: request.BackupSource.Location, Version: request.Verification.Version}),
-	); d != nil {
-		return &state.Problem{Reason: d.Reason, Message: d.Message, Transient: d.Outcome == decision.OutcomeWait}
-	}
-	return cmp.Or(checkBackupFitsQuota(c, request.Verification.SizeBytes), checkBackupFitsVolumes(c, request.Verification.SizeBytes))
+		checkBackupFitsQuota(c, request.Verification.SizeBytes),
+		checkBackupFitsVolumes(c, request.Verification.SizeBytes),
+	)
+}
+
+// AwaitFirstTimeline is the decision for an EtcdRestore of a cluster that has never formed.
+func AwaitFirstTimeline() *decision.Decision {
+	return decision.Wait(reason.Forming, "The cluster has not formed, so it has no timeline to replace").Advise(advice.StartFromBackup)
 }
 
 // checkSpecCanStart blocks or waits if members may fail to start with the current spec. A restore applies the spec to
 // all members at once, without a rollout.
 func checkSpecCanStart(c *state.Cluster) *decision.Decision {
 	if _, ok := c.SupportedVersion(); !ok {
-		return decision.Blocked(reason.VersionUnsupported, rollout.UnsupportedVersionMessage(c.Version))
+		return rollout.ReportUnsupportedVersion(c)
 	}
 	if problem := objects.NewPodProblem(c); problem != nil {
-		return decision.AwaitProblem(problem, "The restore has not begun: it stops all members, and their new pods may not start, because "+problem.Message)
+		return decision.AwaitProblem(problem, "The restore has not begun: it stops all members, and their new pods may not start, because ")
 	}
 	missingClass := list.Filter(c.Members, func(m state.Member) bool {
 		return m.Problem != nil && m.Problem.Reason == reason.NoStorageClass && m.PVC != nil && m.PVC.StorageClass == c.StorageClass
 	})
 	if c.IsFormed() && len(missingClass) > 0 {
-		return decision.Blocked(reason.NoStorageClass, fmt.Sprintf("The restore needs new volumes, and none can be made. %s.", state.NotReadyMessages(missingClass)))
+		return decision.AwaitMembers(missingClass, reason.NoStorageClass, "The restore needs new volumes, and none can be made").Note(state.NotReadyMessages(missingClass))
 	}
 	switch {
 	case !c.IsFormed() || !c.Template.Changes.Any():
@@ -90,14 +90,13 @@ func checkOldDataSurvivesStop(c *state.Cluster) *decision.Decision {
 	if len(atRisk) == 0 {
 		return nil
 	}
-	message := fmt.Sprintf(
-		"The PVCs of %s are being deleted. Their data would be lost when the pods stop, and the restore could not be rolled back.",
-		list.Join(state.MemberNames(atRisk)))
-	const discardAdvice = "To give that data up, delete these pods: the restore then begins."
+	names := list.Join(state.MemberNames(atRisk))
+	cause := fmt.Sprintf("The PVCs of %s are being deleted. Their data would be lost when the pods stop, and the restore could not be rolled back", names)
+	giveUp := advice.ReleaseDeletedPVCs.With("pods", names)
 	if c.HasQuorum() || c.HasHealthyMajority() {
-		return decision.Wait(reason.ReplacingMember, message+" Waiting until the members have moved to new volumes."+decision.LastResort(c, " "+discardAdvice))
+		return decision.Wait(reason.ReplacingMember, cause).Note("Waiting until the members have moved to new volumes").Advise(giveUp)
 	}
-	return decision.BlockedOnceLasted(c, reason.QuorumLost, message, "To save it first, make an EtcdBackup with spec.withoutQuorum. "+discardAdvice)
+	return decision.Blocked(reason.QuorumLost, cause, advice.BackUpWithoutQuorum, giveUp).IfLasting()
 }
 
 // checkPodsReachable keeps a cluster serving if a restore would stop its healthy members and then get stuck. Every old
@@ -112,59 +111,31 @@ func checkPodsReachable(c *state.Cluster) *decision.Decision {
 	}
 	return decision.AwaitMembers(unreachable, reason.MemberNotReady, fmt.Sprintf(
 		"The restore needs the pods of all members, and begins once they run and answer. "+
-			"Until then the cluster keeps serving. Waiting for %s. The conditions of the EtcdCluster say what else may help.",
-		state.NotReadyMessages(unreachable)))
+			"Until then the cluster keeps serving. Waiting for %s.",
+		state.NotReadyMessages(unreachable))).Advise(advice.ShowStatus)
 }
 
-// checkBackupFitsQuota returns a problem if the restore would lower etcd's quota below the size of the backup. That
+// checkBackupFitsQuota blocks if the restore would lower etcd's quota below the size of the backup. That
 // happens after spec.storage.size was lowered: the old volumes keep their quota, but the new ones get a smaller one.
-func checkBackupFitsQuota(c *state.Cluster, databaseBytes int64) *state.Problem {
+func checkBackupFitsQuota(c *state.Cluster, databaseBytes int64) *decision.Decision {
 	if c.NewVolumeQuota == 0 || c.NewVolumeQuota >= min(databaseBytes, c.Template.QuotaBytes) {
 		return nil
 	}
-	return &state.Problem{
-		Reason: reason.RestoreFailed,
-		Message: fmt.Sprintf(
-			"The backup's database has %s, but on new volumes of %s etcd would refuse writes above %s. "+
-				"Set spec.storage.size of the EtcdCluster back to %s: the restore then begins.",
-			state.FormatMiB(databaseBytes), state.FormatQuantity(c.StorageSize), state.FormatMiB(c.NewVolumeQuota),
-			state.FormatQuantity(c.SmallestPVCSize())),
-	}
+	return decision.Blocked(reason.RestoreFailed, fmt.Sprintf("The backup's database has %s, but on new volumes of %s etcd would refuse writes above %s",
+		state.FormatMiB(databaseBytes), state.FormatQuantity(c.StorageSize), state.FormatMiB(c.NewVolumeQuota)),
+		advice.KeepVolumeSize.With("size", state.FormatQuantity(c.SmallestPVCSize())))
 }
 
 // walReserveBytes is the space for a member's WAL: twice the size of two of etcd's WAL files.
 const walReserveBytes = 256 << 20
 
-// checkBackupFitsVolumes returns a problem if the new volumes are too small for the database and the WAL.
-func checkBackupFitsVolumes(c *state.Cluster, databaseBytes int64) *state.Problem {
+// checkBackupFitsVolumes blocks if the new volumes are too small for the database and the WAL.
+func checkBackupFitsVolumes(c *state.Cluster, databaseBytes int64) *decision.Decision {
 	// A file system uses up to a sixteenth of the volume for itself.
 	requiredBytes := (databaseBytes + walReserveBytes) / 15 * 16
 	if c.StorageSize == 0 || requiredBytes <= c.StorageSize {
 		return nil
 	}
-	const gibibyte = 1 << 30
-	requiredGiB := requiredBytes/gibibyte + 1
-	return &state.Problem{
-		Reason: reason.RestoreFailed,
-		Message: fmt.Sprintf(
-			"The backup's database has %d MiB. With etcd's log it does not fit on volumes of %s. "+
-				"Set spec.storage.size of the EtcdCluster to %dGi or more: the restore then begins.",
-			databaseBytes>>20, state.FormatQuantity(c.StorageSize), requiredGiB),
-	}
+	return decision.Blocked(reason.RestoreFailed, fmt.Sprintf("The backup's database has %s. With etcd's log it does not fit on volumes of %s",
+		state.FormatMiB(databaseBytes), state.FormatQuantity(c.StorageSize)), advice.ExpandVolumes.With("size", fmt.Sprintf("%dGi", requiredBytes>>30+1)))
 }
-
-func restoreQuotaMessage(shortage string) string {
-	return fmt.Sprintf(
-		"The restore needs new volumes beside the old ones, and a Job beside the new members. "+
-			"There is no quota for that: %s. Raise the quota: the restore then begins.",
-		shortage)
-}
-
-func statefulSetRejectedMessage(rejection string) string {
-	return fmt.Sprintf(
-		"The restore must create the StatefulSet again. The API server refused that in a dry run: %s. "+
-			"Allow this StatefulSet: the restore then begins.",
-		rejection)
-}
-
-const NotFormedMessage = "The cluster has not formed, so it has no timeline to replace. To start a new cluster from a backup, use spec.bootstrap.restore."

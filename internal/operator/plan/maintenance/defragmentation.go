@@ -4,6 +4,8 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
@@ -31,8 +33,8 @@ func ReportInvalidSchedule(c *state.Cluster) *decision.Decision {
 		return nil
 	}
 	return decision.Blocked(reason.BadConfig, fmt.Sprintf(
-		"Invalid spec.maintenance.defragmentation.%s. Correct it. Until then, members are defragmented only on request or when the database is full.",
-		c.Defragmentation.ScheduleError))
+		"Invalid spec.maintenance.defragmentation.%s. Until that is corrected, members are defragmented only on request or when the database is full",
+		c.Defragmentation.ScheduleError), advice.CorrectSpec.With("field", "spec.maintenance.defragmentation"))
 }
 
 // defragmentVoter returns the next step in defragmenting a voter.
@@ -92,7 +94,7 @@ func describeDefragmentFailure(status *memberapi.Etcd) string {
 	if status.Defragmented == nil || status.Defragmented.Error == "" {
 		return ""
 	}
-	return " could not be defragmented: " + status.Defragmented.Error
+	return " could not be defragmented: " + message.Clause(status.Defragmented.Error)
 }
 
 // CheckLastDefragmentations blocks further defragmentation if a member's last one failed or took longer than maxPause.
@@ -103,14 +105,14 @@ func CheckLastDefragmentations(c *state.Cluster) *decision.Decision {
 		}
 		switch last := voter.Replica.Agent.Etcd.Defragmented; {
 		case last.Error != "":
-			return decision.Blocked(reason.Defragmenting, fmt.Sprintf(
-				"%s%s. Fix the cause, then delete its pod. Until then, no other member is defragmented.",
-				voter, describeDefragmentFailure(voter.Replica.Agent.Etcd)))
+			return decision.Blocked(reason.Defragmenting, fmt.Sprintf("%s%s. Until it has restarted, no other member is defragmented",
+				voter, describeDefragmentFailure(voter.Replica.Agent.Etcd)), voter.Replica.RestartAdvice(), advice.CheckDisk.With("pod", voter.Replica.Name))
 		case last.Seconds > c.Defragmentation.AllowedPauseSeconds(last.Bytes):
 			return decision.Blocked(reason.Defragmenting, fmt.Sprintf(
-				"Defragmenting %s took %.0f s, longer than spec.maintenance.defragmentation.maxPause (%.0f s). "+
-					"No other member is defragmented. Raise maxPause to continue, or set spec.maintenance.defragmentation.disabled to true.",
-				voter, last.Seconds, c.Defragmentation.AllowedPauseSeconds(last.Bytes)))
+				"Defragmenting %s took %.0f s, longer than spec.maintenance.defragmentation.maxPause (%.0f s). No other member is defragmented",
+				voter, last.Seconds, c.Defragmentation.AllowedPauseSeconds(last.Bytes)),
+				advice.RaiseMaxPause.With("pause", fmt.Sprintf("%.0fs", min(2*last.Seconds, state.LargestMaxPauseSeconds))).If(last.Seconds < state.LargestMaxPauseSeconds),
+				advice.DisableDefragmentation)
 		}
 	}
 	return nil

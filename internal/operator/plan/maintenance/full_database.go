@@ -89,7 +89,7 @@ func ReportNoSpace(c *state.Cluster) *decision.Decision {
 		return decision.Wait(reason.NoSpace, "etcd refuses writes: the database has reached its quota. The members are measuring how much space can be freed.")
 	}
 	var sizes []state.Explanation
-	notes := ""
+	var failures []string
 	for _, voter := range list.Filter(c.Voters(), state.ListedMember.IsRunning) {
 		status := voter.Replica.Agent.Etcd
 		if !isMeasured {
@@ -98,30 +98,26 @@ func ReportNoSpace(c *state.Cluster) *decision.Decision {
 		sizes = append(sizes, state.Explanation{Subject: string(voter.Replica.Name), Cause: fmt.Sprintf("its database takes %s of %s, and %s are in use",
 			state.FormatMiB(status.DBSize), state.FormatMiB(status.Quota), state.FormatMiB(status.DBSizeInUse))})
 		if failure := describeDefragmentFailure(status); failure != "" {
-			notes += fmt.Sprintf(" %s%s.", voter.Replica.Name, failure)
+			failures = append(failures, string(voter.Replica.Name)+failure)
 		}
 	}
-	if outOfQuorum := c.VotersOutOfQuorumExcept(0); len(outOfQuorum) > 0 {
-		notes += " " + c.ExplainOutOfQuorum(outOfQuorum) + "."
-	}
-	if len(sizes) > 0 {
-		notes = " " + state.JoinCauses(sizes) + "." + notes
-	}
+	absent := c.VotersOutOfQuorumExcept(0)
 	return decision.Blocked(reason.NoSpace, fmt.Sprintf(
-		"etcd refuses writes, because the database of %s has reached its quota. Reads and deletions still work.%s %s "+
-			"Quorate then defragments the members, and etcd accepts writes again.",
-		c.JoinNamesByID(full), notes, fullDatabaseAdvice(c, usage)))
+		"etcd refuses writes, because the database of %s has reached its quota. Reads and deletions still work", c.JoinNamesByID(full)),
+		state.AdviceFor(state.Replicas(absent)...)...).Note(state.JoinCauses(sizes)).Note(failures...).Note(c.ExplainOutOfQuorum(absent)).
+		Join(adviseMoreRoom(c, usage)).Note("Once there is room, Quorate lets etcd accept writes again")
 }
 
-// RefusedWritesNote returns a message prefix for a full database that another problem hides or prolongs, or "".
-func RefusedWritesNote(c *state.Cluster, d decision.Decision) (note string) {
+// RefusedWritesNote warns of a full database that another problem hides or prolongs.
+func RefusedWritesNote(c *state.Cluster, d decision.Decision) (n decision.Note) {
 	if len(c.FullDatabases()) == 0 || !c.HasQuorum() {
-		return ""
+		return n
 	}
+	const warning = "The database is full, and etcd refuses writes"
 	if absent := c.VotersOutOfQuorumExcept(0); len(absent) > 0 && !slices.ContainsFunc(c.Voters(), isDefragmenting) {
-		note = fmt.Sprintf("Making room needs every voter, so %s must first come back or be replaced. ", state.JoinListedNames(absent))
-	} else if d.Reason == reason.NoSpace {
-		return ""
+		n.Message = n.Warn(warning, fmt.Sprintf("Making room needs every voter, so %s must first come back or be replaced", state.JoinListedNames(absent)))
+	} else if d.Reason != reason.NoSpace {
+		n.Message = n.Warn(warning)
 	}
-	return "The database is full, and etcd refuses writes. " + note
+	return n
 }

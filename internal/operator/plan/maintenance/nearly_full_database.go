@@ -1,84 +1,60 @@
 package maintenance
 
 import (
-	"fmt"
-	"slices"
-
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcdsettings"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-const (
-	// maxQuotaBytes is the largest valid spec.etcd.quotaBackend.
-	maxQuotaBytes = 128 << 30
+// maxQuotaBytes is the largest valid spec.etcd.quotaBackend.
+const maxQuotaBytes = 128 << 30
 
-	enableCompactionAdvice = "Set spec.maintenance.compaction.policy to WhenNeeded, which deletes old revisions and keeps the current value of every key."
-)
-
-func isNearlyFull(size, quota int64) bool { return size > quota/100*etcdsettings.NearlyFullPercent }
-
-// AddNearlyFullNote warns before the database reaches its quota. The cluster stays Ready and is not Stalled, because
+// NearlyFullWarning warns before the database reaches its quota. The cluster stays Ready and is not Stalled, because
 // GitOps tools would take that for a failed deployment. The text has no measured size, so writes do not change the status.
-func AddNearlyFullNote(c *state.Cluster, d decision.Decision) decision.Decision {
+func NearlyFullWarning(c *state.Cluster) (m message.Message) {
 	u, ok := c.DatabaseUsage()
-	if !ok || !isNearlyFull(u.LiveBytes+u.HistoryBytes, u.Quota) || len(c.FullDatabases()) > 0 {
-		return d
+	if !ok || !state.IsNearlyFull(u.LiveBytes+u.HistoryBytes, u.Quota) || len(c.FullDatabases()) > 0 || !c.NeedsLargerQuota() && !c.Paused {
+		return m
 	}
-	subject, advice := "Keys and their history", fullDatabaseAdvice(c, u)
-	switch {
-	case isNearlyFull(u.LiveBytes, u.Quota):
+	subject := "Keys and their history"
+	if state.IsNearlyFull(u.LiveBytes, u.Quota) {
 		subject = "Live keys"
-	case c.Paused:
-		advice = "Quorate does not compact while spec.paused is true."
-	case c.CompactWhenNeeded:
-		return d
 	}
-	warning := fmt.Sprintf("%s take more than %d%% of the quota of %s, at which etcd refuses writes. %s",
-		subject, etcdsettings.NearlyFullPercent, state.FormatMiB(u.Quota), advice)
-	if d.Reason == reason.Steady {
-		d.Reason, d.Message = reason.DatabaseNearlyFull, warning+" "+d.Message
-	} else {
-		d.Message += " " + warning
+	m = message.Newf("%s take more than %d%% of the quota of %s, at which etcd refuses writes", subject, etcdsettings.NearlyFullPercent, state.FormatMiB(u.Quota))
+	if !c.NeedsLargerQuota() {
+		return m.Note("Quorate does not compact while spec.paused is true")
 	}
-	return d
+	return m.Join(adviseMoreRoom(c, u))
 }
 
-// fullDatabaseAdvice explains how to make room in the database.
-func fullDatabaseAdvice(c *state.Cluster, u state.DatabaseUsage) string {
-	deleteKeys := "Delete keys that you do not need"
-	if !c.CompactWhenNeeded {
-		if !isNearlyFull(u.LiveBytes, u.Quota) {
-			return enableCompactionAdvice + largerQuotaAdvice(c, u)
-		}
-		deleteKeys += ", and compact the history"
+// NearlyFullNote keeps NearlyFullWarning visible while a rule waits.
+func NearlyFullNote(c *state.Cluster, d decision.Decision) (n decision.Note) {
+	if d.Reason != reason.DatabaseNearlyFull {
+		n.Message = NearlyFullWarning(c).AsNote()
 	}
-	return fmt.Sprintf("%s. `kubectl quorate usage %s` shows the largest prefixes.%s", deleteKeys, c.Members[0].ClusterName(), largerQuotaAdvice(c, u))
+	return n
 }
 
-// largerQuotaAdvice names the settings that at least double the quota. It starts with a space, or is empty.
-func largerQuotaAdvice(c *state.Cluster, u state.DatabaseUsage) string {
-	quota := min(2*u.Quota, maxQuotaBytes) >> 20 << 20
-	if quota <= u.Quota {
-		return ""
-	}
-	var settings, note string
-	if !c.QuotaFollowsVolume || quota > etcdsettings.AdvisedQuotaBytes {
-		settings += " and spec.etcd.quotaBackend to " + state.FormatQuantity(quota)
-	}
-	if size := etcdsettings.VolumeBytesForQuota(quota); size > c.StorageSize {
-		settings += " and spec.storage.size to " + state.FormatQuantity(size)
-		if slices.ContainsFunc(c.Members, func(m state.Member) bool { return m.PVC != nil && m.PVC.SizeBytes < size }) {
-			note = " If the StorageClass cannot expand volumes, also name another in spec.storage.storageClassName."
-		}
-	}
+// adviseMoreRoom begins with what loses no key: a compaction if that is enough, and then twice the quota.
+func adviseMoreRoom(c *state.Cluster, u state.DatabaseUsage) (m message.Message) {
+	hasManyKeys := state.IsNearlyFull(u.LiveBytes, u.Quota)
+	m = m.Advise(advice.EnableCompaction.If(!c.CompactWhenNeeded && !hasManyKeys))
+	var memory int64
 	// Twice the keys need twice the index, the garbage collector doubles that, and half of the memory has other uses.
 	if u.MemoryLimitBytes > 0 && u.LiveIndexBytes > u.MemoryLimitBytes/8 {
-		settings += " and spec.podTemplate.resources.limits.memory to " + state.FormatQuantity(2*u.MemoryLimitBytes>>20<<20)
+		memory = 2 * u.MemoryLimitBytes >> 20 << 20
 	}
-	if settings == "" {
-		return " The spec already asks for a larger quota, which applies once the volumes have grown and the members have restarted."
+	if quota := min(2*u.Quota, maxQuotaBytes) >> 20 << 20; quota > u.Quota {
+		larger := c.QuotaAdvice(quota, memory)
+		if m = m.Advise(larger); larger.Name == "" {
+			m = m.Note("The spec already asks for a larger quota. The members restart with it once their volumes have grown")
+		}
 	}
-	return " Or set" + settings[len(" and"):] + ", which restarts the members with a larger quota." + note
+	if !c.CompactWhenNeeded && hasManyKeys {
+		m = m.Note("Deleted keys free their space only after a compaction, which spec.maintenance.compaction.policy leaves to you")
+	}
+	return m.Advise(advice.ShowUsage, advice.DeleteKeys.Proven().If(hasManyKeys || c.CompactWhenNeeded))
 }

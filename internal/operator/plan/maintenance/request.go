@@ -15,8 +15,9 @@ import (
 // After that, its author no longer expects a disruption. It also bounds the difference between their clocks.
 const requestPatienceMinutes = 10
 
-// statusAdvice is the next step after a request has failed because of the state of the cluster.
-const statusAdvice = "See `kubectl quorate status`, and repeat the request when the cluster is Ready."
+// statusAdvice is the next step after a request has failed because of the state of the cluster. The answer to a request is that
+// of a command, like a usage error, and so does not come from the catalog of advice.
+const statusAdvice = "Repeat the request when the cluster is Ready."
 
 // RecordRestartRequests persists the requests to restart all members, so that a restart outlives the field or the
 // annotation that requested it. The rollout does the rest.
@@ -101,6 +102,6 @@ func recordRequest(record state.RequestRecord, phase state.RequestPhase, message
 
 func failRequest(record state.RequestRecord, message string) *decision.Decision {
 	d := recordRequest(record, state.RequestFailed, message)
-	d.Message = fmt.Sprintf("Request %q failed. %s", record.Value, message)
+	d.Message = d.Message.Warn(fmt.Sprintf("Request %q failed", record.Value))
 	return d
 }

@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
@@ -35,8 +37,7 @@ func AddMember(c *state.Cluster) *decision.Decision {
 			return d
 		}
 		return decision.AwaitMembers(missing, reasonCode, fmt.Sprintf(
-			"A member is added once its pod runs with an empty volume. Waiting for %s.%s",
-			state.NotReadyMessages(missing), wrongVolumeAdvice(c, missing)))
+			"A member is added once its pod runs with an empty volume. Waiting for %s", state.NotReadyMessages(missing))).Join(wrongVolumeNote(missing))
 	}
 	if voters > 1 && !etcd.HasQuorum(healthy, voters+1) || healthy == 0 {
 		outOfQuorum := c.VotersOutOfQuorumExcept(0)
@@ -49,19 +50,17 @@ func AddMember(c *state.Cluster) *decision.Decision {
 		fmt.Sprintf("Adding %s as a learner.", m.Name))
 }
 
-// wrongVolumeAdvice returns advice for a PVC whose volume belongs to another pod, or cannot be reached by its own pod.
-// It returns "" if there is none.
-func wrongVolumeAdvice(c *state.Cluster, missing []state.Member) string {
+// wrongVolumeNote is for a PVC whose volume belongs to another pod, or cannot be reached by its own pod. It is empty if there is none.
+func wrongVolumeNote(missing []state.Member) (note message.Message) {
 	if m, found := list.First(missing, state.Member.HasForeignPVC); found {
-		return fmt.Sprintf(" First check that no other pod or cluster needs that data. Delete PVC %q to give %s a new volume.", m.PVC.Name, m.Name)
+		return note.Advise(state.WithVolumesOf(advice.DiscardVolume, m).Proven())
 	}
 	if m, found := list.First(missing, func(m state.Member) bool { return m.HasUnreadPVC() && m.Pod == state.PodPending }); found {
-		return fmt.Sprintf(" PVC %q is older than this EtcdCluster, and is kept until its pod has read it.", m.PVC.Name) +
-			decision.LastResort(c, " If its volume is gone, delete the PVC.")
+		return note.Note(fmt.Sprintf("PVC %q is older than this EtcdCluster, and is kept until its pod has read it", m.PVC.Name)).
+			Advise(state.WithVolumesOf(advice.DiscardVolume, m))
 	}
 	if m, found := list.First(missing, state.Member.IsPinnedToNewVolume); found {
-		return fmt.Sprintf(" %s is not a member yet, and its volume is bound to one node.", m.Name) +
-			decision.LastResort(c, fmt.Sprintf(" To start it on another node, delete PVC %q and the pod.", m.PVC.Name))
+		return note.Note(fmt.Sprintf("%s is not a member yet, and its volume is bound to one node", m.Name)).Advise(state.WithVolumesOf(advice.MoveNewMember, m))
 	}
-	return ""
+	return note
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
@@ -48,15 +49,13 @@ func hasNeverJoined(c *state.Cluster, m state.Member) bool {
 	return c.Record.JoiningLearner == nil || c.Record.JoiningLearner.VolumeID != m.Agent.Volume.ID
 }
 
-// DisplacementAdvice explains how to free the node by hand when FreeNodeForMember does not apply. It returns "" if no
-// member is displaced. Adding a node does not help, because the volume is bound to its node.
-func DisplacementAdvice(c *state.Cluster) string {
+// DisplacementNote explains how to free the node by hand when FreeNodeForMember does not apply. Adding a node does not help,
+// because the volume is bound to its node.
+func DisplacementNote(c *state.Cluster, _ decision.Decision) (n decision.Note) {
 	displaced, empty := list.Filter(c.Members, state.Member.IsBlockedByTopologySpread), list.Filter(c.Members, state.Member.WaitsOnNewVolume)
-	if len(displaced) == 0 || len(empty) == 0 {
-		return ""
+	if len(displaced) > 0 && len(empty) > 0 {
+		n.Message, n.Blocks = n.Note(fmt.Sprintf("A pod with a new, empty volume may have taken the node that the volume of %s is bound to", displaced[0].Name)).
+			Advise(state.WithVolumesOf(advice.MoveNewMember, empty...)), true
 	}
-	names := list.Join(state.MemberNames(empty))
-	return fmt.Sprintf(
-		" A pod with a new, empty volume may have taken the node that the volume of %s is bound to. To free that node, delete PVC %s and pod %s.",
-		displaced[0].Name, list.JoinQuoted(state.PVCNames(empty)), names)
+	return n
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
@@ -39,7 +40,7 @@ func DrainVoter(c *state.Cluster, voter state.ListedMember, reasonCode reason.Re
 		case state.ClientsServed:
 			if !hasOtherServingVoter(c, voter) {
 				return decision.AwaitListed(c.VotersOutOfQuorumExcept(voter.Entry.ID), reasonCode,
-					fmt.Sprintf("%s %s, but no other voter serves clients yet.%s", voter, requirement, waitingForNote(c, c.NotReadyVotersExcept(voter))))
+					fmt.Sprintf("%s %s, but no other voter serves clients yet", voter, requirement)).Note(waitingForNote(c, c.NotReadyVotersExcept(voter)))
 			}
 			return decision.Act(action.LeaveService{Members: []etcd.MemberName{voter.Replica.Name}}, reasonCode,
 				fmt.Sprintf("%s %s. Removing it from the client Service first.", voter, requirement))
@@ -54,7 +55,8 @@ func DrainVoter(c *state.Cluster, voter state.ListedMember, reasonCode reason.Re
 		return nil
 	}
 	if !voter.IsRunning() {
-		return decision.Wait(reasonCode, unreachableLeaderMessage(voter, requirement))
+		return decision.Wait(reasonCode, fmt.Sprintf("%s %s, but it is the leader, and only the operator cannot reach it. Quorate waits until another member leads",
+			voter, requirement)).Advise(advice.CheckOperatorNetwork)
 	}
 	return transferLeadership(c, voter, reasonCode, requirement)
 }
@@ -64,7 +66,7 @@ func waitingForNote(c *state.Cluster, voters []state.ListedMember) string {
 	if len(voters) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" Waiting for %s.", c.ExplainNotReady(voters))
+	return fmt.Sprintf("Waiting for %s", c.ExplainNotReady(voters))
 }
 
 // hasOtherServingVoter reports whether the client Service would still have a ready endpoint without this voter.
@@ -80,10 +82,7 @@ func reportUnsafeRemoval(c *state.Cluster, member state.ListedMember, reasonCode
 	remaining := len(c.Voters()) - 1
 	healthy := c.HealthyVotersExcept(member.Entry.ID)
 	if remaining == 0 {
-		return decision.Blocked(reason.MemberLost, fmt.Sprintf(
-			"%s: %s. It is the only voter, so it cannot be replaced. Restore a backup: apply an EtcdRestore with spec.source: Backup "+
-				"(https://github.com/quorate/quorate/blob/main/docs/restore.md).",
-			member, cause))
+		return decision.Blocked(reason.MemberLost, fmt.Sprintf("%s: %s. It is the only voter, so it cannot be replaced", member, cause), advice.RestoreBackup.Proven())
 	}
 	if d := checkCorruptAlarmCount(c); d != nil {
 		return d
@@ -91,19 +90,11 @@ func reportUnsafeRemoval(c *state.Cluster, member state.ListedMember, reasonCode
 	unhealthy := slices.DeleteFunc(c.Voters(), func(other state.ListedMember) bool {
 		return other.Entry.ID == member.Entry.ID || slices.ContainsFunc(healthy, func(l state.ListedMember) bool { return l.Entry.ID == other.Entry.ID })
 	})
-	message := fmt.Sprintf(
+	text := fmt.Sprintf(
 		"%s must be removed (%s). Quorate does that once it is safe. Other voters that are healthy: %d of %d, and %d are needed. Waiting for %s.",
 		member, cause, len(healthy), remaining, etcd.Quorum(remaining), c.ExplainNotReady(unhealthy))
 	if c.LossEvidence(member) != "" && len(c.VotersOutOfQuorumExcept(member.Entry.ID)) > 0 {
-		return decision.WithReplaceAdvice(c, unhealthy, decision.Blocked(reason.MemberLost, message))
+		return decision.WithReplaceAdvice(c, unhealthy, decision.Blocked(reason.MemberLost, text, state.AdviceFor(state.Replicas(unhealthy)...)...).Advise(advice.BringMembersBack))
 	}
-	return decision.WithReplaceAdvice(c, unhealthy, decision.AwaitListed(unhealthy, reasonCode, message))
-}
-
-func unreachableLeaderMessage(voter state.ListedMember, requirement string) string {
-	return fmt.Sprintf(
-		"%s %s, but it is the leader, and only the operator cannot reach it. Quorate waits until another member leads. "+
-			"Fix the network between the operator and its pod, or move leadership yourself with "+
-			"`etcdctl move-leader <ID of another voter> --endpoints=<client URL of the leader>`. The IDs are in status.members.",
-		voter, requirement)
+	return decision.WithReplaceAdvice(c, unhealthy, decision.AwaitListed(unhealthy, reasonCode, text))
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/objects"
@@ -104,51 +105,26 @@ func compareRemainingVoters(c *state.Cluster, evicted state.ListedMember) *decis
 
 // RelocationNote says for each member on a cordoned node whether and when it is replaced, and how to move it by hand.
 // Without a quorum no member can be replaced, and the member's own message has the only remedy.
-func RelocationNote(c *state.Cluster) (note string) {
-	if !slices.ContainsFunc(c.Members, state.Member.IsTiedToCordonedNode) || !c.HasQuorum() || c.Paused || c.Hibernated {
-		return ""
+func RelocationNote(c *state.Cluster, _ decision.Decision) (n decision.Note) {
+	if !c.HasQuorum() || c.Paused || c.Hibernated {
+		return n
 	}
-	advice := ""
 	for _, m := range list.Filter(c.Members, state.Member.IsTiedToCordonedNode) {
-		note += describeRelocation(c, m)
+		obstacle, podProblem := relocationObstacle(c, m), objects.NewPodProblem(c)
+		switch {
+		case obstacle != "":
+			n.Message = n.Note(fmt.Sprintf("%s is not replaced automatically, because %s", m.Name, obstacle))
+		case podProblem != nil:
+			n.Message = n.Note(fmt.Sprintf("%s is not replaced automatically, because %s", m.Name, podProblem.Message)).Advise(podProblem.Advice...)
+		case m.IsInGracePeriod():
+			n.Message = n.Note(fmt.Sprintf("If its node is still cordoned at %s, %s is replaced on another node", m.Eviction.Deadline, m.Name)).
+				Advise(advice.KeepEvictedMember)
+		}
 		if voter, isVoter := c.FindVoter(m.Name); isVoter {
-			advice = cmp.Or(advice, relocationAdvice(c, voter))
-		} else {
-			advice = cmp.Or(advice, decision.LastResort(c, joiningRelocationAdvice(c, m)))
+			n.Message = n.Advise(advice.MoveMemberByHand.If(podProblem == nil && c.CanRemove(voter) && !mayNeedVolumeOf(c, voter)))
+		} else if obstacle != "" && podProblem == nil && !mayHaveOtherData(c, m) {
+			n.Message = n.Note(fmt.Sprintf("%s is not a voter yet, and needs only a node with room", m.Name)).Advise(state.WithVolumesOf(advice.MoveNewMember, m))
 		}
 	}
-	return note + advice
-}
-
-// joiningRelocationAdvice says how to move a learner, or a pod that is no member yet, if Quorate does not.
-func joiningRelocationAdvice(c *state.Cluster, m state.Member) string {
-	if m.PVC == nil || relocationObstacle(c, m) == "" || mayHaveOtherData(c, m) || objects.NewPodProblem(c) != nil {
-		return ""
-	}
-	return fmt.Sprintf(" %s is not a voter yet. To move it, provide a node with room for it, and delete PVC %q and the pod.", m.Name, m.PVC.Name)
-}
-
-func describeRelocation(c *state.Cluster, m state.Member) string {
-	switch obstacle := relocationObstacle(c, m); {
-	case obstacle != "":
-		return fmt.Sprintf(" %s is not replaced automatically, because %s.", m.Name, obstacle)
-	case objects.NewPodProblem(c) != nil:
-		return fmt.Sprintf(" %s is not replaced automatically, because %s", m.Name, objects.NewPodProblem(c).Message)
-	case m.IsInGracePeriod():
-		return fmt.Sprintf(" If its node is still cordoned at %s, %s is replaced on another node, unless you set spec.maintenance.nodeDrain.policy to Wait.",
-			m.Eviction.Deadline, m.Name)
-	default:
-		return ""
-	}
-}
-
-func relocationAdvice(c *state.Cluster, member state.ListedMember) string {
-	switch {
-	case mayNeedVolumeOf(c, member), !c.CanRemove(member):
-		return " To move such a member, uncordon its node, wait until the cluster is Ready, and drain the node again."
-	case objects.NewPodProblem(c) != nil:
-		return ""
-	default:
-		return " To move a member by hand, see https://github.com/quorate/quorate/blob/main/docs/upgrade-nodes.md#move-a-member-manually."
-	}
+	return n
 }

@@ -57,8 +57,9 @@ func compareBeforeRemoval(c *state.Cluster, member state.ListedMember, reasonCod
 		return nil
 	}
 	if hashing := list.Filter(voters, func(v state.ListedMember) bool { return v.Replica.Agent.Etcd.Comparing.Running }); len(hashing) > 0 {
-		return decision.Wait(reasonCode,
-			fmt.Sprintf("%s must be removed (%s). The data of all members is compared first. %s", member, cause, pendingHashesMessage(hashing)))
+		// The two hours are the agent's timeout for hashing, in internal/member/dbscan.
+		return decision.Wait(reasonCode, fmt.Sprintf("%s must be removed (%s). The data of all members is compared first. Waiting for the hash of %s. "+
+			"A member gives up after two hours or when it restarts, and the removal then continues", member, cause, state.JoinListedNames(hashing)))
 	}
 	round := member.Replica.Agent.Etcd.Comparing.Round
 	allRequested := round > 0 && !slices.ContainsFunc(voters, func(v state.ListedMember) bool { return v.Replica.Agent.Etcd.Comparing.Round != round })
@@ -67,16 +68,6 @@ func compareBeforeRemoval(c *state.Cluster, member state.ListedMember, reasonCod
 	}
 	return compareKeys(c, reasonCode,
 		fmt.Sprintf("%s must be removed (%s). Checking first that all members have the same data, so that no good copy is lost.", member, cause))
-}
-
-// pendingHashesMessage names the members that are still hashing their keys, and explains how the wait ends. The two
-// hours in the message must match the agent's timeout for hashing, in internal/member/dbscan.
-func pendingHashesMessage(hashing []state.ListedMember) string {
-	message := fmt.Sprintf("Waiting for the hash of %s. A member gives up after two hours, and the removal then continues.", state.JoinListedNames(hashing))
-	if m := *hashing[0].Replica; !state.LosesVolumeWithPod(m) { // Never advise deleting a pod whose data would be lost with it.
-		message += fmt.Sprintf(" If %s is stuck, check its disk and delete its pod: the removal may then continue without its hash.", m.Name)
-	}
-	return message
 }
 
 // areHashesOlderThan reports whether all voters run, and none has hashed its keys within the given time.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -42,7 +43,9 @@ func ReportHashMismatch(c *state.Cluster) *decision.Decision {
 		// All of the minority is proven corrupt, so RemoveLostMembers replaces it.
 		return decision.Wait(reason.KeysDiffer, hashMismatchMessage(minority, latest)+" Clients may read wrong values from it until it is replaced.")
 	case isOutvotedTwice(comparisons, voters):
-		return decision.Blocked(reason.KeysDiffer, unprovenMismatchMessage(minority))
+		return decision.Blocked(reason.KeysDiffer, fmt.Sprintf("Two comparisons found that the data of %s differs from that of the other members. "+
+			"Quorate cannot tell which side is wrong, because it has not seen all of them agree before", state.JoinListedNames(minority)),
+			advice.CompareMembers, decision.WithMember(advice.ReplaceWrongMember, minority[0]).Proven())
 	default:
 		return decision.Wait(reason.KeysDiffer,
 			hashMismatchMessage(minority, latest)+
@@ -73,19 +76,15 @@ func checkHashMajority(c *state.Cluster) *decision.Decision {
 	if minority, hasMajority := latest.Minority(len(c.Voters())); hasMajority || len(minority) == 0 {
 		return nil
 	}
-	return decision.BlockedOnceLasted(c, reason.KeysDiffer, fmt.Sprintf(
-		"The data of the members differs, and no majority agrees: the comparison at revision %d gives %d hashes. Quorate changes nothing.",
-		latest.Revision, len(latest.MembersByHash)),
-		compareMembersAdvice+" Then restore a backup from before, or declare the wrong members lost, one at a time: "+
-			"annotate the EtcdCluster with etcd.quorate.dev/replace=<member ID>. The IDs are in status.members.")
+	return decision.Blocked(reason.KeysDiffer, fmt.Sprintf(
+		"The data of the members differs, and no majority agrees: the comparison at revision %d gives %d hashes. Quorate changes nothing",
+		latest.Revision, len(latest.MembersByHash)), advice.CompareMembers, advice.ReplaceWrongMember, advice.RestoreBackup).IfLasting()
 }
 
-const compareMembersAdvice = "To compare what each member serves, run `etcdctl get '' --prefix --consistency=s --endpoints=<its client URL>`."
-
-func unprovenMismatchMessage(minority []state.ListedMember) string {
-	return fmt.Sprintf(
-		"The data of %s differs from that of the other members: two comparisons found it. "+
-			"Quorate cannot tell which side is wrong, because it has not seen all of them agree before. "+compareMembersAdvice+" If this member is wrong, "+
-			"annotate the EtcdCluster with etcd.quorate.dev/replace=%s: a new member then replaces it, with the data of the others.",
-		state.JoinListedNames(minority), minority[0].Entry.ID)
+// HashMismatchNote keeps a difference visible while an earlier rule waits.
+func HashMismatchNote(c *state.Cluster, d decision.Decision) (n decision.Note) {
+	if mismatch := ReportHashMismatch(c); mismatch != nil && d.Reason != reason.KeysDiffer {
+		n.Message = mismatch.Message.AsNote()
+	}
+	return n
 }

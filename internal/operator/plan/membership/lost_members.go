@@ -2,9 +2,9 @@ package membership
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
@@ -36,7 +36,7 @@ func RemoveLostMembers(c *state.Cluster) *decision.Decision {
 func DisarmCorruptAlarms(c *state.Cluster) *decision.Decision {
 	for _, id := range c.CorruptAlarms() {
 		if id == 0 {
-			return decision.Blocked(reason.MemberLost, anonymousCorruptAlarmMessage)
+			return decision.Blocked(reason.MemberLost, "etcd raised a CORRUPT alarm and does not say for which member", advice.DisarmCorruptAlarms)
 		}
 		if _, listed := c.Etcd.Members.ByID(id); !listed {
 			return decision.Act(action.DisarmCorrupt{ID: id}, reason.ReplacingMember, fmt.Sprintf("The member with ID %s is removed. Disarming its CORRUPT alarm.", id))
@@ -54,18 +54,7 @@ func checkCorruptAlarmCount(c *state.Cluster) *decision.Decision {
 	if len(corrupt) < 2 || etcd.HasQuorum(len(voters)-len(corrupt), len(voters)-1) {
 		return nil
 	}
-	return decision.Blocked(reason.MemberLost, tooManyCorruptAlarmsMessage(corrupt, voters))
+	return decision.Blocked(reason.MemberLost, fmt.Sprintf(
+		"CORRUPT alarms name %d of %d voters (%s), so etcd serves no client. Too few others are left to replace them",
+		len(corrupt), len(voters), state.JoinListedNames(corrupt)), advice.DisarmCorruptAlarms)
 }
-
-func tooManyCorruptAlarmsMessage(corrupt, voters []state.ListedMember) string {
-	return fmt.Sprintf(
-		"CORRUPT alarms name %d of %d voters (%s), so etcd serves no client. "+
-			"Too few others are left to replace them. "+corruptAlarmAdvice,
-		len(corrupt), len(voters), strings.Join(list.Map(corrupt, state.ListedMember.String), ", "))
-}
-
-const (
-	corruptAlarmAdvice = "Set spec.paused to true, so that no member is replaced meanwhile. Then run `etcdctl alarm disarm`, and compare the members as " +
-		"https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#etcd-reports-corruption describes."
-	anonymousCorruptAlarmMessage = "etcd raised a CORRUPT alarm and does not say for which member. " + corruptAlarmAdvice
-)

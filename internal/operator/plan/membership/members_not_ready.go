@@ -18,13 +18,14 @@ func AwaitUnhealthyMembers(c *state.Cluster) *decision.Decision {
 	if len(unhealthy) == 0 {
 		return nil
 	}
-	replicas := list.Map(unhealthy, func(l state.ListedMember) state.Member { return *l.Replica })
+	replicas := state.Replicas(unhealthy)
 	if d := checkHashMajority(c); d != nil { // Do not offer a replacement: only the unavailable member can break the tie.
-		d.Message = fmt.Sprintf("%s First bring %s back, and do not replace it: its data can tell who is right.", d.Message, list.Join(state.MemberNames(replicas)))
-		return d
+		d.Message.Advice = nil
+		return d.Note(fmt.Sprintf("Only the data of %s can tell who is right", list.Join(state.MemberNames(replicas))), state.NotReadyMessages(replicas)).
+			Advise(state.AdviceFor(replicas...)...).OrInspect(replicas)
 	}
-	message := fmt.Sprintf("%s Waiting for %s.", describeAvailability(c), state.NotReadyMessages(replicas))
-	return decision.WithReplaceAdvice(c, unhealthy, decision.AwaitMembers(replicas, reason.MemberNotReady, message))
+	cause := fmt.Sprintf("%s Waiting for %s", describeAvailability(c), state.NotReadyMessages(replicas))
+	return decision.WithReplaceAdvice(c, unhealthy, decision.AwaitMembers(replicas, reason.MemberNotReady, cause))
 }
 
 // describeAvailability says whether a cluster that answers the operator also serves clients. Its members elect a leader

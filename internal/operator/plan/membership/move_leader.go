@@ -13,9 +13,8 @@ import (
 func transferLeadership(c *state.Cluster, leader state.ListedMember, reasonCode reason.Reason, requirement string) *decision.Decision {
 	successor, ok := ChooseNextLeader(c, leader)
 	if !ok {
-		return decision.Wait(reasonCode, fmt.Sprintf(
-			"%s is the leader and %s, but no other voter has caught up.%s",
-			leader, requirement, waitingForNote(c, c.NotReadyVotersExcept(leader))))
+		return decision.Wait(reasonCode, fmt.Sprintf("%s is the leader and %s, but no other voter has caught up", leader, requirement)).
+			Note(waitingForNote(c, c.NotReadyVotersExcept(leader)))
 	}
 	return decision.Act(NewMoveLeader(leader, successor), reasonCode,
 		fmt.Sprintf("%s is the leader and %s. Moving leadership to %s.", leader, requirement, successor))

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -18,23 +19,16 @@ func ReportWrongPeerURL(c *state.Cluster) *decision.Decision {
 		if replica == nil {
 			continue
 		}
-		d := decision.Blocked(reason.WrongPeerURL, wrongPeerURLMessage(member, replica))
+		d := decision.Blocked(reason.WrongPeerURL, fmt.Sprintf("etcd lists %s (member ID %s) with the peer URL %s, which is not that of its pod. "+
+			"Until this is corrected, Quorate adds, removes and restarts no members", replica.Name, member.Entry.ID, list.JoinQuoted(member.Entry.PeerURLs)))
 		other, urlInUse := c.Etcd.Members.ByPeerURL(replica.PeerURL)
 		if !urlInUse {
-			return d
+			return d.Advise(advice.CorrectPeerURL.With("id", member.Entry.ID, "url", replica.PeerURL))
 		}
 		if firstConflict == nil {
-			d.Message += fmt.Sprintf(" The member with ID %s has that URL now, so give it an unused one first.", other.ID)
-			firstConflict = d
+			firstConflict = d.Note(fmt.Sprintf("The member with ID %s has that pod's URL now, and needs an unused one first", other.ID)).
+				Advise(advice.CorrectPeerURL.With("id", other.ID))
 		}
 	}
 	return firstConflict
-}
-
-func wrongPeerURLMessage(member state.ListedMember, replica *state.Member) string {
-	return fmt.Sprintf(
-		"etcd lists %s (member ID %s) with the peer URL %s, which is not that of its pod. Somebody has changed it. "+
-			"Do not remove the member. Until this is corrected, Quorate adds, removes and restarts no members. "+
-			"To correct it, run `etcdctl member update %s --peer-urls=%s`.",
-		replica.Name, member.Entry.ID, list.JoinQuoted(member.Entry.PeerURLs), member.Entry.ID, replica.PeerURL)
 }

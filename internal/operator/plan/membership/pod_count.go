@@ -96,7 +96,7 @@ func RevertManualScaleDown(c *state.Cluster) *decision.Decision {
 	}
 	return decision.Act(action.ScaleStatefulSet{From: c.StatefulSetReplicas, To: want}, reason.Repairing, fmt.Sprintf(
 		"Somebody scaled the StatefulSet to %d, which is too few for a quorum. Starting the pods of %s again. "+
-			"To change the number of members, set spec.replicas. To stop the cluster for a while, set spec.hibernated.",
+			"Only spec.replicas changes the number of members, and only spec.hibernated stops them.",
 		c.StatefulSetReplicas, list.Join(state.MemberNames(c.Members[c.StatefulSetReplicas:want]))))
 }
 

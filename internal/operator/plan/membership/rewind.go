@@ -5,12 +5,11 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
-
-const rewindGuide = "https://github.com/quorate/quorate/blob/main/docs/restore.md#after-a-volume-was-reverted"
 
 // ReportRewind reports that the cluster has lost committed writes, or that one member says so. It comes after the
 // repairs, because the restore that ends it needs a pod for every member.
@@ -19,28 +18,26 @@ func ReportRewind(c *state.Cluster) *decision.Decision {
 		return nil
 	}
 	holders := list.Join(state.MemberNames(list.Filter(c.Members, func(m state.Member) bool { return c.MayHoldLostWrites(&m) })))
-	advice := "Start a new timeline, so that clients notice: make an EtcdBackup, and restore it or an earlier one in place with an EtcdRestore (" +
-		rewindGuide + ")."
-	if holders != "" {
-		advice = fmt.Sprintf("Quorate does not replace %s, which may still have the lost writes. Save them now with etcdctl snapshot save. %s", holders, advice)
-	}
+	var d *decision.Decision
 	if c.Record.Rewind == nil {
-		return decision.Blocked(reason.MemberDiverged, fmt.Sprintf(
-			"%s reports committed writes that the other members have overwritten. No second member confirms them. "+
-				"If the report is true, a volume was reverted to an older copy. %s", holders, advice))
+		d = decision.Blocked(reason.MemberDiverged, fmt.Sprintf("%s reports committed writes that the other members have overwritten. "+
+			"No second member confirms them. If the report is true, a volume was reverted to an older copy", holders))
+	} else {
+		d = decision.Blocked(reason.WentBackInTime, fmt.Sprintf("The cluster went back in time: it had reached revision %d, and then continued from older data. "+
+			"Probably a volume was reverted to an older copy. Acknowledged writes may be lost, and their revisions are used again", c.Record.Rewind.Revision))
 	}
-	return decision.Blocked(reason.WentBackInTime, fmt.Sprintf(
-		"The cluster went back in time: it had reached revision %d, and then continued from older data. "+
-			"Probably a volume was reverted to an older copy. Acknowledged writes may be lost, and their revisions are used again. %s",
-		c.Record.Rewind.Revision, advice))
+	if holders != "" {
+		d.Note(fmt.Sprintf("Quorate does not replace %s, which may still have the lost writes", holders)).Advise(advice.SaveLostWrites.With("pods", holders))
+	}
+	return d.Advise(advice.StartNewTimeline.Proven())
 }
 
-// AddRewindNote keeps a recorded rewind visible while an earlier rule waits, unless a fork is already ending it.
-func AddRewindNote(c *state.Cluster, d decision.Decision) decision.Decision {
+// RewindNote keeps a recorded rewind visible while an earlier rule waits, unless a fork is already ending it.
+func RewindNote(c *state.Cluster, d decision.Decision) (n decision.Note) {
 	if c.Record.Rewind != nil && d.Reason != reason.WentBackInTime && !c.Record.Restore.InProgress() {
-		d.Outcome, d.Message = decision.OutcomeBlocked, d.Message+" "+ReportRewind(c).Message
+		n.Message, n.Blocks = ReportRewind(c).Message.AsNote(), true
 	}
-	return d
+	return n
 }
 
 // checkHoldsNoLostWrites blocks the removal of a member that may have the last copy of lost writes, unless the user has
@@ -49,10 +46,7 @@ func checkHoldsNoLostWrites(c *state.Cluster, member state.ListedMember) *decisi
 	if c.MemberToReplace == member.Entry.ID || !c.MayHoldLostWrites(member.Replica) {
 		return nil
 	}
-	d := ReportRewind(c)
-	d.Message += fmt.Sprintf(" The removal of %s is on hold. To give up its data, annotate the EtcdCluster with etcd.quorate.dev/replace=%s.",
-		member, member.Entry.ID)
-	return d
+	return ReportRewind(c).Note(fmt.Sprintf("The removal of %s is on hold", member)).Advise(decision.WithMember(advice.ReplaceWrongMember, member).Proven())
 }
 
 // ReportFormerTimeline reports that all data is from before the last fork. While any member may still have the current
@@ -69,6 +63,7 @@ func ReportFormerTimeline(c *state.Cluster) *decision.Decision {
 	}
 	return decision.Blocked(reason.WentBackInTime, fmt.Sprintf(
 		"The cluster went back in time: the data of %s is from timeline %s, which a restore or recovery has ended. "+
-			"No member has the writes of timeline %s. Put the newer volumes back, or restore an existing backup in place with an EtcdRestore (%s).",
-		list.Join(state.MemberNames(reverted)), reverted[0].Agent.Volume.Authorization.ClusterID, c.Record.ClusterID, rewindGuide))
+			"No member has the writes of timeline %s",
+		list.Join(state.MemberNames(reverted)), reverted[0].Agent.Volume.Authorization.ClusterID, c.Record.ClusterID),
+		advice.ReturnVolume, advice.RestoreBackup.Proven())
 }

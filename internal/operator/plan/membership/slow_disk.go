@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -25,6 +26,6 @@ func MoveLeaderOffSlowDisk(c *state.Cluster) *decision.Decision {
 		return nil
 	}
 	return decision.Act(NewMoveLeader(leader, successor), reason.DiskSlow, fmt.Sprintf(
-		"The disk of the leader, %s, has been much slower than those of other members for two minutes. Moving leadership to %s. "+
-			"Check the volume of %s, and the disks of its node.", leader, successor, leader))
+		"The disk of the leader, %s, has been much slower than those of other members for two minutes. Moving leadership to %s", leader, successor)).
+		Advise(advice.CheckDisk.With("pod", leader.Replica.Name))
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -113,14 +114,14 @@ func reportMisplacedPVC(c *state.Cluster, m state.Member) *decision.Decision {
 			c.HasClusterData(*member.Replica) && member.Replica.Agent.Volume.Authorization.MemberID == id {
 			return decision.Blocked(reason.VolumeMismatch, fmt.Sprintf(
 				"PVC %q has the annotations of the member with ID %s, which runs on PVC %q. "+
-					"Either its volume is a copy of that one, or somebody copied the annotations. Delete it if nobody needs it.",
-				m.PVC.Name, id, member.Replica.PVC.Name))
+					"Either its volume is a copy of that one, or somebody copied the annotations",
+				m.PVC.Name, id, member.Replica.PVC.Name), advice.DeleteUnusedPVCs.With("pvcs", m.PVC.Name).Proven())
 		}
 	}
 	return decision.Blocked(reason.VolumeMismatch, fmt.Sprintf(
 		"The volume of %s holds the data of the member with ID %s, which etcd lists at another pod. "+
-			"Quorate changes nothing. Give that pod its PVC back.",
-		m.Name, id))
+			"Quorate changes nothing",
+		m.Name, id), advice.ReturnVolume)
 }
 
 // isPVCUnfitForNewMember reports whether a PVC may have old data, or is otherwise unsuitable for a new member to start on.

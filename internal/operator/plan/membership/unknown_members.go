@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -15,8 +16,8 @@ func ReportUnknownMembers(c *state.Cluster) *decision.Decision {
 		if member.Replica == nil {
 			return decision.Blocked(reason.UnknownMember, fmt.Sprintf(
 				"etcd lists a member that is no pod of this cluster: %s. "+
-					"Until it is gone, Quorate adds and removes no members. Remove it: etcdctl member remove %s.",
-				member, member.Entry.ID))
+					"Until it is gone, Quorate adds and removes no members",
+				member), advice.RemoveUnknownMember.With("id", member.Entry.ID).Proven())
 		}
 	}
 	return nil

@@ -15,7 +15,7 @@ func ReportNearlyFullVolumes(c *state.Cluster) *decision.Decision {
 	if len(names) == 0 {
 		return nil
 	}
-	return decision.Blocked(reason.VolumeNearlyFull, fmt.Sprintf("etcd rejects large writes: the volume of %s is nearly full. "+
-		"Raise spec.storage.size. If the volume is a directory on the node's disk, as on kind and minikube, free space on that disk instead. "+
-		"Writes are accepted again as soon as there is space.", list.Join(names)))
+	m, _ := list.First(c.Members, func(m state.Member) bool { return m.Name == names[0] })
+	return decision.Blocked(reason.VolumeNearlyFull, fmt.Sprintf("etcd rejects large writes, because the volume of %s is nearly full. "+
+		"It accepts them again as soon as there is space", list.Join(names)), m.FullVolumeAdvice()...)
 }

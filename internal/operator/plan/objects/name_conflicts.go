@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -33,12 +34,12 @@ func awaitObjectDeletion(c *state.Cluster, match func(state.Object) bool) *decis
 func reportNameConflict(c *state.Cluster, match func(state.Object) bool) *decision.Decision {
 	for _, o := range c.Objects {
 		if o.State == state.ObjectNameTaken && match(o) {
-			advice := fmt.Sprintf("Delete this EtcdCluster, and apply it under another name. Or delete that %s if nobody needs it.", o.Kind)
-			if c.IsFormed() {
-				advice = fmt.Sprintf("Delete that %s if nobody needs it. An EtcdCluster with another name would not have this one's data.", o.Kind)
+			kind := o.Kind
+			if kind == state.KindCertificate {
+				kind += ".cert-manager.io"
 			}
-			return decision.Blocked(reason.NameTaken,
-				fmt.Sprintf("%s/%s already exists and does not belong to this EtcdCluster: %s. %s", o.Kind, o.Name, o.Detail, advice))
+			return decision.Blocked(reason.NameTaken, fmt.Sprintf("%s/%s already exists and does not belong to this EtcdCluster: %s", o.Kind, o.Name, o.Detail),
+				advice.RenameCluster.If(!c.IsFormed()), advice.FreeName.With("kind", kind, "name", o.Name).Proven())
 		}
 	}
 	return nil

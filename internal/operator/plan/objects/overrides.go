@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
@@ -15,14 +16,14 @@ import (
 // An object is overridden if admission or another controller keeps Quorate's write from taking effect. The write is
 // then skipped for a minute. Repairs continue, and planned changes wait (decision 0057).
 
-// describeOverrides returns the causes and the next step, worded to follow "because". It returns "" if no object is
+// describeOverrides returns the causes, worded to follow "because". It returns "" if no object is
 // overridden.
 func describeOverrides(c *state.Cluster) string {
 	overridden := list.Filter(c.Objects, func(o state.Object) bool { return c.Override(o).Failed() })
 	if len(overridden) == 0 {
 		return ""
 	}
-	return strings.Join(slices.Compact(list.Map(overridden, func(o state.Object) string { return c.Override(o).Message })), "; ") + ". " + decision.OverrideAdvice
+	return strings.Join(slices.Compact(list.Map(overridden, func(o state.Object) string { return c.Override(o).Message })), "; ")
 }
 
 // ReportOverrides reports the overridden objects, or returns nil if there are none.
@@ -31,9 +32,9 @@ func ReportOverrides(c *state.Cluster) *decision.Decision {
 	case causes == "":
 		return nil
 	case c.HoldsPlannedChanges():
-		return decision.Blocked(reason.Overridden, "Restarts and scaling are on hold, because "+causes)
+		return decision.Blocked(reason.Overridden, "Restarts and scaling are on hold, because "+causes, advice.ExemptObject)
 	default:
-		return decision.Blocked(reason.Overridden, "Not all objects are up to date, because "+causes)
+		return decision.Blocked(reason.Overridden, "Not all objects are up to date, because "+causes, advice.ExemptObject)
 	}
 }
 
@@ -42,7 +43,7 @@ func checkPodsCanStart(c *state.Cluster) *decision.Decision {
 	for _, o := range c.Objects {
 		neededByPods := o.Kind == state.KindStatefulSet || o.Kind == state.KindService && !o.ClientsOnly
 		if c.Override(o).Failed() && (o.HidesData || neededByPods && o.State == state.ObjectMissing) {
-			return decision.Blocked(reason.Overridden, "No member can be started or replaced, because "+describeOverrides(c))
+			return decision.Blocked(reason.Overridden, "No member can be started or replaced, because "+describeOverrides(c), advice.ExemptObject)
 		}
 	}
 	return nil
@@ -61,9 +62,9 @@ func WithOverrides(c *state.Cluster, d decision.Decision) decision.Decision {
 		return *report
 	case d.Outcome == decision.OutcomeAct:
 	case d.Outcome == decision.OutcomeWait && d.Phase == "" && c.HasQuorum(): // The override may be why the wait does not end.
-		d.Outcome, d.Reason, d.Message = decision.OutcomeBlocked, report.Reason, report.Message+" "+d.Message
+		d.Outcome, d.Reason, d.Message = decision.OutcomeBlocked, report.Reason, report.Message.Join(d.Message)
 	default:
-		d.Message += " " + report.Message
+		d.Join(report.Message.AsNote())
 	}
 	return d
 }
@@ -88,7 +89,6 @@ func ReportOverriddenImage(c *state.Cluster) *decision.Decision {
 	if !found {
 		return nil
 	}
-	return decision.Blocked(reason.Overridden, fmt.Sprintf(
-		"%s does not run etcd %s, because an admission policy changed its image to %s. Correct the policy, wait a minute, and run `kubectl quorate restart %s`.",
-		m.Name, c.NextVersion(), m.RewrittenImage, m.ClusterName()))
+	return decision.Blocked(reason.Overridden,
+		fmt.Sprintf("%s does not run etcd %s, because an admission policy changed its image to %s", m.Name, c.NextVersion(), m.RewrittenImage), advice.CheckMemberImage)
 }

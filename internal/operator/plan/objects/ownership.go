@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -17,9 +18,8 @@ func AcquireOwnership(c *state.Cluster) *decision.Decision {
 			"The annotation etcd.quorate.dev/operator assigns this cluster to operator %s. This operator, %s, changes nothing.",
 			c.Desired.AssignedOperator, c.ThisOperator))
 	case c.IsOwnedByOther(c.Desired.AssignedOperator):
-		return decision.Wait(reason.OtherOperator, fmt.Sprintf(
-			"Operator %s manages this cluster. To let this operator manage it, annotate the EtcdCluster with etcd.quorate.dev/operator=%s.",
-			c.Record.Operator, c.ThisOperator))
+		return decision.Wait(reason.OtherOperator, fmt.Sprintf("Operator %s manages this cluster", c.Record.Operator)).
+			Advise(advice.TakeOverCluster.With("operator", c.ThisOperator))
 	case c.Record.Operator == c.ThisOperator:
 		return nil
 	case c.Record.Operator == "":

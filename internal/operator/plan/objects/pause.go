@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -15,12 +16,12 @@ func StopIfPaused(c *state.Cluster) *decision.Decision {
 	if !c.Paused {
 		return nil
 	}
-	message := "spec.paused is true. Quorate changes nothing until it is false."
+	d := decision.Wait(reason.Paused, "spec.paused is true, so Quorate changes nothing").Advise(advice.Resume)
 	if name := c.StoppedByRestore(); name != "" {
-		message += fmt.Sprintf(" EtcdRestore %q has stopped the members, and none starts until then.", name)
+		d.Note(fmt.Sprintf("EtcdRestore %q has stopped the members, and none starts during the pause", name))
 	}
 	if slices.ContainsFunc(c.Objects, state.Object.IsOutdatedPDB) {
-		message += " The PodDisruptionBudget is out of date, and may block node drains until then."
+		d.Note("The PodDisruptionBudget is out of date, and may block node drains during the pause")
 	}
-	return decision.Wait(reason.Paused, message)
+	return d
 }

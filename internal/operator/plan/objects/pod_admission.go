@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -15,7 +16,7 @@ func NewPodProblem(c *state.Cluster) *state.Problem {
 		return c.Template.PodRejection
 	}
 	if c.HoldsPlannedChanges() {
-		return &state.Problem{Reason: reason.Overridden, Message: describeOverrides(c)}
+		return &state.Problem{Reason: reason.Overridden, Message: describeOverrides(c), Advice: []advice.Advice{advice.ExemptObject}}
 	}
 	return c.Template.PossiblePodRejection
 }
@@ -37,6 +38,6 @@ func PostponeReplacement(c *state.Cluster, member state.ListedMember, problem *s
 	if c.Template.Changes.Any() {
 		return nil // See rollout.RestartOutdatedMembers.
 	}
-	return decision.AwaitProblem(problem, fmt.Sprintf("%s%s is not replaced yet, because %s Rollouts, CA rotation and defragmentation are on hold too. "+
-		"To cancel the replacement, remove the annotation etcd.quorate.dev/replace.", decision.UnhealthyVotersNote(c), member, problem.Message))
+	return decision.AwaitProblem(problem, fmt.Sprintf("%s is not replaced yet, because ", member)).
+		Note("Rollouts, CA rotation and defragmentation are on hold too").Advise(advice.CancelReplacement).Join(decision.UnhealthyVotersWarning(c))
 }

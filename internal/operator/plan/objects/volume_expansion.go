@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
@@ -43,13 +45,13 @@ func isPVCTooSmall(c *state.Cluster, m state.Member) bool {
 
 // ReportPendingExpansion reports PVCs that cannot be expanded, or are still expanding.
 func ReportPendingExpansion(c *state.Cluster) *decision.Decision {
-	var stuck []string
+	var stuck []state.Member
 	var expanding []state.Explanation
 	for _, m := range c.Members {
 		switch {
 		case m.PVC == nil:
 		case isPVCTooSmall(c, m):
-			stuck = append(stuck, fmt.Sprintf("%s (StorageClass %q)", m.PVC.Name, m.PVC.StorageClass))
+			stuck = append(stuck, m)
 		case m.PVC.PendingExpansion != "":
 			expanding = append(expanding, state.Explanation{Subject: m.PVC.Name, Cause: m.PVC.PendingExpansion})
 		}
@@ -59,10 +61,11 @@ func ReportPendingExpansion(c *state.Cluster) *decision.Decision {
 		if d := decision.ReportRejection(c, action.ExpandVolumes{}, summary); d != nil {
 			return d
 		}
-		return decision.Blocked(reason.VolumeNotExpandable, fmt.Sprintf("spec.storage.size is %s, but these PVCs cannot be expanded: %s. "+
-			"To keep them, set spec.storage.size back to %s. To expand them, set allowVolumeExpansion: true on the StorageClass, if its driver supports that. "+
-			"Or name another class in spec.storage.storageClassName: the members then move there one by one.",
-			state.FormatQuantity(c.StorageSize), strings.Join(stuck, ", "), state.FormatQuantity(c.SmallestPVCSize())))
+		size, class := state.FormatQuantity(c.StorageSize), stuck[0].PVC.StorageClass
+		return decision.Blocked(reason.VolumeNotExpandable,
+			fmt.Sprintf("spec.storage.size is %s, but StorageClass %q does not allow expanding %s", size, class, list.Join(state.PVCNames(stuck))),
+			advice.KeepVolumeSize.With("size", state.FormatQuantity(c.SmallestPVCSize())), advice.AllowExpansion.With("class", class).If(class != ""),
+			advice.MoveToLargerVolumes.With("size", size, "quota", "", "memory", ""))
 	}
 	if len(expanding) > 0 {
 		return decision.Wait(reason.ExpandingVolumes, "Waiting for volumes to expand: "+state.JoinCauses(expanding)+".")
@@ -70,12 +73,12 @@ func ReportPendingExpansion(c *state.Cluster) *decision.Decision {
 	return nil
 }
 
-// LargerVolumesNote points out that all PVCs are larger than spec.storage.size. It returns "" if they are not.
-func LargerVolumesNote(c *state.Cluster) string {
+// LargerVolumesNote points out that all PVCs are larger than spec.storage.size. It is empty if they are not.
+func LargerVolumesNote(c *state.Cluster) (m message.Message) {
 	size := c.SmallestPVCSize()
 	if c.StorageSize == 0 || size <= c.StorageSize {
-		return ""
+		return m
 	}
-	return fmt.Sprintf(" spec.storage.size is %s, but every PVC has at least %s, and volumes never shrink. "+
-		"Set it to %[2]s: restores and drills use it for their volumes.", state.FormatQuantity(c.StorageSize), state.FormatQuantity(size))
+	return m.Note(fmt.Sprintf("spec.storage.size is %s, which restores and drills use for their volumes. But every PVC has at least %s, and volumes never shrink",
+		state.FormatQuantity(c.StorageSize), state.FormatQuantity(size))).Advise(advice.KeepVolumeSize.With("size", state.FormatQuantity(size)))
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -20,28 +21,24 @@ func ReportApplyCrash(c *state.Cluster) *decision.Decision {
 	if record.InProgress() && record.FromSurvivor && isRecoveryAbandoned(c, record) {
 		return cancelImpossibleRecovery(c, record)
 	}
-	return decision.BlockedOnceLasted(c, reason.LogCrashesEtcd, fmt.Sprintf(
+	source := crashed[0]
+	d := decision.Blocked(reason.LogCrashesEtcd, fmt.Sprintf(
 		"etcd crashes on %s while it applies the log after index %d. A recovery from a survivor would apply the same entry. "+
-			"Quorate replaces no member and deletes no data.",
-		list.Join(slices.Sorted(slices.Values(state.MemberNames(crashed)))), crashed[0].Agent.Database.Index),
-		applyCrashAdvice(c, crashed[0])+" See "+lostQuorumGuide+"#a-log-entry-crashes-etcd.")
-}
-
-// applyCrashAdvice explains how to restore the database of a crashed member, and which writes it lacks.
-func applyCrashAdvice(c *state.Cluster, source state.Member) string {
+			"Quorate replaces no member and deletes no data",
+		list.Join(slices.Sorted(slices.Values(state.MemberNames(crashed)))), source.Agent.Database.Index)).IfLasting()
 	if source.PVC == nil {
-		return "Delete the EtcdCluster and apply it again, with a backup in spec.bootstrap.restore if there is one."
+		return d.Advise(advice.StartFromBackup)
 	}
-	contents := "has every write before that entry"
 	if source.CrashedAsSurvivor() { // it applied the log to a copy
-		contents = "may lack the last acknowledged writes before that entry"
+		d.Note(fmt.Sprintf("%s may lack the last acknowledged writes before that entry", source.Name))
+	} else {
+		d.Note(fmt.Sprintf("%s has every write before that entry", source.Name))
 	}
-	advice := fmt.Sprintf("%s %s. %s That drops the rest of the log.", source.Name, contents, source.DatabaseRestoreAdvice())
 	if silent := state.MembersWithoutReport(c.ExpectedMembers()); len(silent) > 0 {
-		advice += fmt.Sprintf(" There is no report from %s, which may have later writes.", list.Join(state.MemberNames(silent)))
+		d.Note(fmt.Sprintf("There is no report from %s, which may have later writes", list.Join(state.MemberNames(silent))))
 	}
-	if record := c.Record.Restore; record.InProgress() && !record.FromSurvivor {
-		advice += fmt.Sprintf(" First delete EtcdRestore %q, which cannot complete.", record.Name)
+	if record.InProgress() && !record.FromSurvivor {
+		d.Note(fmt.Sprintf("EtcdRestore %q cannot complete, and holds up any other", record.Name)).Advise(advice.DeleteRestore.With("restore", record.Name))
 	}
-	return advice
+	return d.Advise(c.DatabaseRestoreAdvice(source))
 }

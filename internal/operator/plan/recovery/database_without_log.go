@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
@@ -70,23 +71,24 @@ func checkNoWritesLost(c *state.Cluster, survey memberSurvey, survivor state.Mem
 	ahead := survey.databasesAhead()
 	m, found := mostCompleteDatabase(ahead)
 	if !found {
-		return survey.checkNoLearnerWritesLost(survivor)
+		return checkNoLearnerWritesLost(c, survey, survivor)
 	}
 	if unmarked := list.Filter(ahead, func(m state.Member) bool { return !m.HasUniqueWrites() }); len(unmarked) > 0 {
 		return decision.Act(action.MarkUniqueWrites{Members: state.MemberNames(unmarked)}, reason.RecoveringFromSurvivor, fmt.Sprintf(
 			"Noting on the PVCs of %s that they hold acknowledged writes which %s lacks.",
 			list.Join(state.MemberNames(unmarked)), survivor.Name))
 	}
-	return decision.Blocked(reason.QuorumLost, databaseAheadMessage(survivor, m, ahead))
+	return reportWritesAtRisk(c, fmt.Sprintf("%s has the most complete log, and the database of %s goes further", survivor.Name, m.Name), m, ahead...).
+		Note(m.NotReadyMessage())
 }
 
 // checkNoLearnerWritesLost blocks the recovery if the survivor lacks entries that a learner has applied.
-func (s memberSurvey) checkNoLearnerWritesLost(survivor state.Member) *decision.Decision {
+func checkNoLearnerWritesLost(c *state.Cluster, s memberSurvey, survivor state.Member) *decision.Decision {
 	learner, found := s.learnerAhead()
 	if !found {
 		return nil
 	}
-	return decision.Blocked(reason.QuorumLost, learnerAheadMessage(survivor, learner))
+	return reportWritesAtRisk(c, fmt.Sprintf("%s is the voter with the most complete log, and the learner %s has more", survivor.Name, learner.Name), learner, learner)
 }
 
 // checkUnreachableWrites blocks the recovery while a member that is known to have unique writes does not answer.
@@ -96,31 +98,22 @@ func checkUnreachableWrites(c *state.Cluster, survey memberSurvey) *decision.Dec
 		return nil
 	}
 	names := list.Join(state.MemberNames(unreachable))
-	return decision.BlockedOnceLasted(c, reason.QuorumLost,
-		fmt.Sprintf("The recovery would lose acknowledged writes that only the database of %s has, and that member does not answer.", names),
-		fmt.Sprintf("Find the cause with `kubectl describe pod %s`, and fix it. Only if you accept the loss of these writes, delete the PVC and the pod of %s.",
-			unreachable[0].Name, names))
+	return decision.Blocked(reason.QuorumLost,
+		fmt.Sprintf("The recovery would lose acknowledged writes that only the database of %s has, and that member does not answer", names),
+		state.AdviceFor(unreachable...)...).OrInspect(unreachable).Advise(state.WithVolumesOf(advice.AcceptLossOfWrites, unreachable...)).IfLasting()
 }
 
 // reportNoSurvivor explains how to restore a cluster in which no member can be the survivor.
 func reportNoSurvivor(c *state.Cluster, cause string) *decision.Decision {
-	advice := "Restore a backup: apply an EtcdRestore with spec.source: Backup (https://github.com/quorate/quorate/blob/main/docs/restore.md)."
+	d := decision.Blocked(reason.QuorumLost, cause+", so the cluster cannot be recovered from a member")
 	if m, found := mostCompleteDatabase(c.Members); found {
-		advice = m.RestorableMessage()
+		return d.Note(m.NotReadyMessage()).Advise(c.DatabaseRestoreAdvice(m).Proven())
 	}
-	return decision.Blocked(reason.QuorumLost, fmt.Sprintf("%s, so the cluster cannot be recovered from a member. %s", cause, advice))
+	return d.Advise(advice.RestoreBackup.Proven())
 }
 
-func databaseAheadMessage(survivor, m state.Member, ahead []state.Member) string {
-	return fmt.Sprintf(
-		"Recovery is blocked, because it would lose acknowledged writes: %s has the most complete log, "+
-			"and the database of %s goes further. %s Only if you accept the loss of these writes, delete the PVCs and the pods of %s.",
-		survivor.Name, m.Name, m.RestorableMessage(), list.Join(state.MemberNames(ahead)))
-}
-
-func learnerAheadMessage(survivor, learner state.Member) string {
-	return fmt.Sprintf(
-		"Recovery is blocked, because it would lose acknowledged writes: %s is the voter with the most complete log, "+
-			"and the learner %s has more. %s Only if you accept the loss of these writes, delete the PVC and the pod of %s.",
-		survivor.Name, learner.Name, learner.DatabaseRestoreAdvice(), learner.Name)
+// reportWritesAtRisk offers to restore the database of the best member, or to give up the writes of all that are ahead of the survivor.
+func reportWritesAtRisk(c *state.Cluster, evidence string, best state.Member, ahead ...state.Member) *decision.Decision {
+	return decision.Blocked(reason.QuorumLost, "Recovery is blocked, because it would lose acknowledged writes. "+evidence,
+		c.DatabaseRestoreAdvice(best).Proven(), state.WithVolumesOf(advice.AcceptLossOfWrites, ahead...).Proven())
 }

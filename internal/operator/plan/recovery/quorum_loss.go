@@ -4,16 +4,15 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
-
-const lostQuorumGuide = "https://github.com/quorate/quorate/blob/main/docs/lost-quorum.md"
 
 // ReportQuorumLoss explains why a formed cluster answers no linearizable read. It never restarts, removes or wipes a
 // member, because without a quorum each of these actions destroys evidence.
@@ -22,23 +21,25 @@ func ReportQuorumLoss(c *state.Cluster) *decision.Decision {
 		return nil
 	}
 	if c.Etcd.QuorumReadOK {
-		return decision.Blocked(reason.VolumeMismatch, wrongClusterIDMessage(c))
+		return decision.Blocked(reason.VolumeMismatch, fmt.Sprintf(
+			"The members answer as cluster %s, but this EtcdCluster is cluster %s. Quorate changes nothing. The volumes have the data of that other cluster",
+			c.Etcd.ClusterID, c.Record.ClusterID), advice.ReturnVolume)
 	}
 	if d := decision.ReportOperatorUnauthorized(c); d != nil {
 		return d
 	}
 	expected := c.ExpectedMembers()
 	if copies := list.Filter(expected, state.Member.HasForeignVolume); len(copies) > 0 {
-		message := copies[0].NotReadyMessage() + "."
+		d := decision.Blocked(reason.VolumesCopied, copies[0].NotReadyMessage(), state.AdviceFor(copies[0])...)
 		if moreCopies := copies[1:]; len(moreCopies) > 0 {
-			message += fmt.Sprintf(" The same applies to %s.", list.Join(state.MemberNames(moreCopies)))
+			d.Note("The same applies to " + list.Join(state.MemberNames(moreCopies)))
 		}
-		return decision.Blocked(reason.VolumesCopied, message)
+		return d.OrInspect(copies)
 	}
-	readError := strings.TrimSuffix(c.Etcd.Error, ".")
+	readError := message.Clause(c.Etcd.Error)
 	if c.HasHealthyMajority() {
 		return decision.Wait(reason.MembersUnreachable, fmt.Sprintf("etcd did not answer the operator (%s), but most members report that they are healthy, "+
-			"so they may still serve clients. If this lasts, check the network between the operator and the pods (port 2379).", readError))
+			"so they may still serve clients", readError)).Advise(advice.CheckOperatorNetwork)
 	}
 	if d := cmp.Or(reportPermanentQuorumLoss(c, expected), reportUnknownVoters(c, expected)); d != nil {
 		return d
@@ -49,19 +50,33 @@ func ReportQuorumLoss(c *state.Cluster) *decision.Decision {
 		return decision.Wait(reason.Waking,
 			fmt.Sprintf("The cluster was hibernated, and its members are starting. Waiting for %s.", state.NotReadyMessages(unhealthy)))
 	}
-	message := fmt.Sprintf("No quorum of members answers (%s).", readError)
+	d := decision.Wait(reason.QuorumLost, fmt.Sprintf("No quorum of members answers (%s)", readError))
 	if len(unhealthy) > 0 {
-		message += " Waiting for " + state.NotReadyMessages(withoutSurvivors(unhealthy)) + "."
+		d.Note("Waiting for " + state.NotReadyMessages(withoutSurvivors(unhealthy))).Advise(state.AdviceFor(unhealthy...)...)
 	}
-	message += " Without a quorum, Quorate does not remove members or delete data."
-	if anyStuck {
-		return decision.Blocked(reason.QuorumLost, message+" Fix what stops these members. The cluster recovers by itself as soon as a majority of its members runs.")
-	}
+	d.Note("Without a quorum, Quorate does not remove members or delete data")
 	unreachable := list.Filter(expected, func(m state.Member) bool { return m.Pod == state.PodRunning && m.Agent == nil })
-	if len(unreachable) > 0 && !slices.ContainsFunc(expected, state.IsLeaderless) {
-		return decision.Wait(reason.MembersUnreachable, message+unreachableAdvice(unreachable))
+	switch {
+	case anyStuck:
+		d.Outcome = decision.OutcomeBlocked
+		d.Advise(advice.BringMembersBack)
+	case len(unreachable) > 0 && !slices.ContainsFunc(expected, state.IsLeaderless):
+		d.Reason = reason.MembersUnreachable
+		return d.Join(explainUnreachable(unreachable))
 	}
-	return decision.Wait(reason.QuorumLost, message)
+	return d.Advise(survivorAdvice(c))
+}
+
+// survivorAdvice offers a recovery without the members on failed nodes, if a voter with data has survived them.
+func survivorAdvice(c *state.Cluster) advice.Advice {
+	survey := surveyMembers(c, nil)
+	mayReturn := func(m absentMember) bool {
+		return m.Problem == nil || m.Problem.Reason != reason.NodeNotReady || !canDeclareLost(c, m)
+	}
+	if len(survey.undetermined) == 0 || slices.ContainsFunc(survey.undetermined, mayReturn) || len(survey.trustedVoters()) == 0 || c.RequiredFence() != 0 {
+		return advice.Advice{}
+	}
+	return declareLostAdvice(survey, "").If(len(survey.possibleQuorum()) == 0 && !c.Record.Restore.InProgress())
 }
 
 // withoutSurvivors omits the members that only lack a leader, because they need no repair. It keeps them if there are no others.
@@ -75,18 +90,13 @@ func withoutSurvivors(unhealthy []state.Member) []state.Member {
 	return missing
 }
 
-// unreachableAdvice returns advice for pods that do not answer. It suggests a network problem only if there is no
-// other explanation.
-func unreachableAdvice(unreachable []state.Member) string {
-	const mayServeNote = " The operator cannot reach the members, but they may still serve clients."
-	switch {
-	case len(list.Filter(unreachable, state.Member.SeemsToRestart)) == len(unreachable):
-		return fmt.Sprintf(" The container may be restarting. If this repeats, `kubectl describe pod %s` says why it ended.", unreachable[0].Name)
-	case slices.ContainsFunc(unreachable, state.Member.FailsTLSHandshake):
-		return mayServeNote
-	default:
-		return mayServeNote + " Check the network between the operator and the pods."
+// explainUnreachable is for pods that do not answer. It suggests a network problem only if there is no other explanation.
+func explainUnreachable(unreachable []state.Member) (m message.Message) {
+	if len(list.Filter(unreachable, state.Member.SeemsToRestart)) == len(unreachable) {
+		return m.Note("The container may be restarting").Advise(advice.InspectPod.With("pod", unreachable[0].Name))
 	}
+	return m.Note("The operator cannot reach the members, but they may still serve clients").
+		Advise(advice.CheckOperatorNetwork.If(!slices.ContainsFunc(unreachable, state.Member.FailsTLSHandshake)))
 }
 
 // reportPermanentQuorumLoss reports that the quorum cannot return by itself: all members with data are up, and all
@@ -101,29 +111,25 @@ func reportPermanentQuorumLoss(c *state.Cluster, expected []state.Member) *decis
 		return nil // If the members with data are a quorum, they elect a leader by themselves.
 	}
 	restorable, found := mostCompleteDatabase(lost)
-	if found && len(lost) == len(expected) {
-		return decision.Blocked(reason.QuorumLost, fmt.Sprintf(
-			"Quorum is lost and does not come back by itself: no member can start. %s Until then, Quorate changes nothing.",
-			restorable.RestorableMessage()))
-	}
-	symptom, lead := "have no data", "If you cannot bind their old volumes again"
+	symptom, rebind := "have no data", advice.ReturnVolume
 	switch {
 	case len(list.Filter(lost, hasDamagedDatabase)) == len(lost):
-		symptom, lead = "have a damaged database", "To recover"
+		symptom, rebind = "have a damaged database", advice.Advice{}
 	case found:
-		symptom, lead = "cannot start", "To recover"
+		symptom, rebind = "cannot start", advice.Advice{}
 	}
-	advice := fmt.Sprintf("run `kubectl quorate restore %s --survivor`, or apply an EtcdRestore with spec.source: Survivor. "+
-		"Writes that only the lost members had are then gone.", lost[0].ClusterName())
-	if len(lost) == len(expected) {
-		advice = fmt.Sprintf("restore a backup: run `kubectl quorate restore %s`, or apply an EtcdRestore with spec.source: Backup.", lost[0].ClusterName())
-	} else if found {
-		advice += fmt.Sprintf(" The database of %s can be read, up to revision %d. Nothing is deleted if it goes further than the survivor.",
-			restorable.Name, restorable.Agent.Database.Revision)
+	d := decision.Blocked(reason.QuorumLost, fmt.Sprintf("Quorum is lost and does not come back by itself: %d of %d members %s. %s",
+		len(lost), len(expected), symptom, state.JoinCauses(list.Map(lost, explainLoss))), rebind).Note(survey.corruptionNote(), "Quorate changes nothing")
+	switch {
+	case len(lost) == len(expected) && found:
+		return d.Advise(c.DatabaseRestoreAdvice(restorable).Proven())
+	case len(lost) == len(expected):
+		return d.Advise(advice.RestoreBackup.Proven())
+	case found:
+		d.Note(fmt.Sprintf("The database of %s can be read, up to revision %d. A recovery deletes nothing if that goes further than the survivor",
+			restorable.Name, restorable.Agent.Database.Revision))
 	}
-	return decision.Blocked(reason.QuorumLost, fmt.Sprintf(
-		"Quorum is lost and does not come back by itself: %d of %d members %s. %s.%s %s, %s Until then, Quorate changes nothing. See %s.",
-		len(lost), len(expected), symptom, state.JoinCauses(list.Map(lost, explainLoss)), survey.corruptionNote(), lead, advice, lostQuorumGuide))
+	return d.Advise(advice.RecoverFromSurvivor.Proven())
 }
 
 // explainLoss prefers the evidence to the problem of the member's pod, whose advice cannot bring a lost volume back.
@@ -147,16 +153,7 @@ func reportUnknownVoters(c *state.Cluster, expected []state.Member) *decision.De
 		slices.ContainsFunc(expected, func(m state.Member) bool { return !state.IsLeaderless(m) || m.IsDiskStalled() }) {
 		return nil
 	}
-	return decision.BlockedOnceLasted(c, reason.QuorumLost,
-		fmt.Sprintf("Quorum is lost, because etcd counts voters that do not answer. %s.", describeUnreachable(nil, unknownVoters)),
-		"Bring them back if you can. If they will never run again, apply an EtcdRestore with spec.source: Survivor that names them in spec.lostMembers. "+
-			"Until then, Quorate changes nothing. See "+lostQuorumGuide+".")
-}
-
-func wrongClusterIDMessage(c *state.Cluster) string {
-	return fmt.Sprintf(
-		"The members answer as cluster %s, but this EtcdCluster is cluster %s. Quorate changes nothing. "+
-			"Keep the other cluster's data: set the reclaim policy of its PersistentVolumes to Retain. "+
-			"Then bind the volumes of this cluster again (https://github.com/quorate/quorate/blob/main/docs/volumes.md#bind-a-volume-again).",
-		c.Etcd.ClusterID, c.Record.ClusterID)
+	return decision.Blocked(reason.QuorumLost,
+		fmt.Sprintf("Quorum is lost, because etcd counts voters that do not answer. %s. Quorate changes nothing", describeUnreachable(nil, unknownVoters)),
+		advice.BringMembersBack, declareLostAdvice(survey, "")).IfLasting()
 }

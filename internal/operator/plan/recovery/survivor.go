@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -221,7 +222,7 @@ func awaitRecoveredCluster(c *state.Cluster, record *state.RestoreRecord, survey
 	if unreachable := describeUnreachable(survey.undetermined, survey.unknownMembers); unreachable != "" {
 		cause += " " + unreachable + "."
 	}
-	return awaitUndeterminedMembers(c, survey, cause, "Bring the members back. Only if one will never run again, delete the EtcdRestore and apply another one.")
+	return awaitUndeterminedMembers(c, survey, cause+" Only another EtcdRestore can recover it again", advice.DeleteRestore.With("restore", record.Name))
 }
 
 // cancelUnneededRecovery cancels a recovery whose EtcdRestore was deleted, or whose members are a quorum again.
@@ -246,22 +247,21 @@ func forceNewCluster(c *state.Cluster, record *state.RestoreRecord, survey membe
 	isUnreadable := func(m state.Member) bool { return m.Agent.Log == nil || len(m.Agent.LocalMembers) == 0 }
 	if unreadable := list.Filter(survey.membersWithData, isUnreadable); len(unreadable) > 0 {
 		return decision.Blocked(reason.QuorumLost, fmt.Sprintf(
-			"Recovery is blocked: the etcd log or the member list of %s cannot be read. "+
-				"See why with kubectl logs. To cancel the recovery, delete EtcdRestore %q.",
-			list.Join(state.MemberNames(unreadable)), record.Name))
+			"Recovery is blocked: the etcd log or the member list of %s cannot be read", list.Join(state.MemberNames(unreadable))),
+			advice.ShowMemberLog.With("pod", unreadable[0].Name), advice.DeleteRestore.With("restore", record.Name).Proven())
 	}
 	survivor, ok := survey.mostCompleteVoter()
 	if !ok {
 		return reportNoSurvivor(c, "No voter is left")
 	}
 	survivor = survey.preferChosen(record.ChosenSurvivor, survivor)
-	if d := survey.checkSurvivorTrusted(survivor, record.ChosenSurvivor); d != nil {
+	if d := checkSurvivorTrusted(c, survey, survivor, record.ChosenSurvivor); d != nil {
 		return d
 	}
 	if d := checkNoWritesLost(c, survey, survivor); d != nil {
 		return d
 	}
-	if d := checkRoomForFork(survivor); d != nil {
+	if d := checkRoomForFork(c, survivor); d != nil {
 		return d
 	}
 	if d := deleteLostMembers(c, record, survey, survivor); d != nil {
@@ -271,8 +271,8 @@ func forceNewCluster(c *state.Cluster, record *state.RestoreRecord, survey membe
 	return decision.Act(action.ForceNewCluster{
 		Name: survivor.Name, ID: state.AuthorizedMemberID(survivor), RestoreUID: record.UID, Log: *survivor.Agent.Log, Timeline: fork,
 	}, reason.RecoveringFromSurvivor, fmt.Sprintf(
-		"Recovering the cluster from %s, whose log is the most complete (term %d, index %d). The other members start again on new volumes.%s",
-		survivor.Name, survivor.Agent.Log.Term, survivor.Agent.Log.Index, survey.corruptionNote()))
+		"Recovering the cluster from %s, whose log is the most complete (term %d, index %d). The other members start again on new volumes",
+		survivor.Name, survivor.Agent.Log.Term, survivor.Agent.Log.Index)).Note(survey.corruptionNote())
 }
 
 // deleteLostMembers deletes the PVCs and pods of lost members one at a time, and waits for the pods to terminate. Old
@@ -288,7 +288,7 @@ func deleteLostMembers(c *state.Cluster, record *state.RestoreRecord, survey mem
 	}
 	if len(terminating) > 0 {
 		return decision.AwaitPodTermination(list.Map(terminating, absentMember.member), reason.RecoveringFromSurvivor, fmt.Sprintf(
-			"The recovery from %s begins once the pods of %s have stopped. Do not delete them by force: they may still run.",
+			"The recovery from %s begins once the pods of %s have stopped. A pod that is deleted by force may still run, so that does not help.",
 			survivor.Name, joinAbsentNames(terminating)))
 	}
 	if len(survey.recreated) > 0 {

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -15,7 +17,7 @@ import (
 // SurvivorDryRun describes the possible survivors, and the data that may be lost.
 func SurvivorDryRun(c *state.Cluster, request *state.RestoreRequest) decision.RestoreStatus {
 	if !c.IsFormed() || c.HasQuorum() {
-		return decision.RestoreStatus{Reason: reason.DryRunBlocked, Message: "It would do nothing: the cluster has a quorum, or was never formed."}
+		return decision.RestoreStatus{Reason: reason.DryRunBlocked, Message: message.New("It would do nothing: the cluster has a quorum, or was never formed")}
 	}
 	survey := surveyMembers(c, request.LostMembers)
 	editable := request.Name
@@ -36,26 +38,26 @@ func SurvivorDryRun(c *state.Cluster, request *state.RestoreRequest) decision.Re
 	if len(candidates) > 1 {
 		survivor = "the member with the most complete log among " + survivor
 	}
-	message := fmt.Sprintf("etcd would be stopped on %s. The cluster would be recovered from %s. The other members would start again on new volumes.",
+	plan := message.Newf("etcd would be stopped on %s. The cluster would be recovered from %s. The other members would start again on new volumes.",
 		list.Join(state.MemberNames(survey.membersWithData)), survivor)
 	toDelete := list.Filter(survey.lost, absentMember.canComeBack)
 	if len(toDelete) > 0 {
-		message += fmt.Sprintf(" First, the PVCs and pods of %s would be deleted.", joinAbsentNames(toDelete))
+		plan = plan.Note(fmt.Sprintf("First, the PVCs and pods of %s would be deleted.", joinAbsentNames(toDelete)))
 	}
 	if slices.ContainsFunc(toDelete, func(m absentMember) bool { return m.Problem != nil && m.Problem.Reason == reason.NodeNotReady }) {
-		message += " A pod on a failed node stops only once you delete its Node, and the recovery would wait for that."
+		plan = plan.Note("A pod on a failed node stops only once you delete its Node, and the recovery would wait for that.")
 	}
 	if m, found := mostCompleteDatabase(c.Members); found {
-		message += fmt.Sprintf(" If the database of %s (revision %d) goes further than that log, the recovery stops there and deletes nothing.",
-			m.Name, m.Agent.Database.Revision)
+		plan = plan.Note(fmt.Sprintf("If the database of %s (revision %d) goes further than that log, the recovery stops there and deletes nothing.",
+			m.Name, m.Agent.Database.Revision))
 	}
-	message += survey.corruptionNote() + " Writes that only other members have would be lost."
-	return decision.RestoreStatus{Reason: reason.DryRun, Message: message + describeNewerArchive(c, voters)}
+	plan = plan.Note(survey.corruptionNote(), "Writes that only other members have would be lost").Join(describeNewerArchive(c, voters))
+	return decision.RestoreStatus{Reason: reason.DryRun, Message: plan}
 }
 
-// describeNewerArchive says that the archive goes further than every candidate, or returns "". A candidate's log may have entries
+// describeNewerArchive says that the archive goes further than every candidate, or is empty. A candidate's log may have entries
 // that it has not applied, so the loss is not certain.
-func describeNewerArchive(c *state.Cluster, candidates []state.Member) string {
+func describeNewerArchive(c *state.Cluster, candidates []state.Member) (note message.Message) {
 	var archived, applied int64
 	for _, m := range c.Members {
 		if m.Agent != nil && m.Agent.Archive != nil {
@@ -68,8 +70,8 @@ func describeNewerArchive(c *state.Cluster, candidates []state.Member) string {
 		}
 	}
 	if archived <= applied {
-		return ""
+		return note
 	}
-	return fmt.Sprintf(" The archive reaches revision %d, which no remaining voter reports, so it may have writes that the survivor lacks. "+
-		"To keep them, restore the archive instead: run `kubectl quorate restore` without --survivor.", archived)
+	return note.Note(fmt.Sprintf("The archive reaches revision %d, which no remaining voter reports, so it may have writes that the survivor lacks", archived)).
+		Advise(advice.RestoreBackup)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/lifecycle"
@@ -24,7 +25,7 @@ func checkRecoveryPreconditions(c *state.Cluster, survey memberSurvey, restoreNa
 	voters := list.Filter(survey.membersWithData, state.Member.IsVoter)
 	switch {
 	case c.Hibernated:
-		return decision.Blocked(reason.QuorumLost, "The cluster is hibernated, so no member can be asked for its data. Set spec.hibernated to false.")
+		return decision.Blocked(reason.QuorumLost, "The cluster is hibernated, so no member can be asked for its data", advice.Wake)
 	case len(survey.undetermined) > 0 || len(survey.unknownMembers) > 0:
 		return reportUndeterminedMembers(c, survey, restoreName)
 	case len(withoutList) > 0:
@@ -39,17 +40,13 @@ func checkRecoveryPreconditions(c *state.Cluster, survey memberSurvey, restoreNa
 }
 
 // checkRoomForFork blocks the recovery while the survivor has no room for a new log.
-func checkRoomForFork(survivor state.Member) *decision.Decision {
+func checkRoomForFork(c *state.Cluster, survivor state.Member) *decision.Decision {
 	shortfall := survivor.Agent.Volume.ForkShortfall
 	if shortfall <= 0 {
 		return nil
 	}
-	message := fmt.Sprintf("Recovery is blocked: the volume of %s lacks %d MiB for a new write-ahead log. Raise spec.storage.size, or free space on its disk.",
-		survivor.Name, (shortfall-1)>>20+1)
-	if survivor.PVC != nil && survivor.Agent.Database != nil {
-		message += " Or move to new volumes, without the last entries of its log. " + survivor.DatabaseRestoreAdvice()
-	}
-	return decision.Blocked(reason.QuorumLost, message)
+	return decision.Blocked(reason.QuorumLost, fmt.Sprintf("Recovery is blocked: the volume of %s lacks %d MiB for a new write-ahead log",
+		survivor.Name, (shortfall-1)>>20+1), survivor.FullVolumeAdvice()...).Advise(c.DatabaseRestoreAdvice(survivor).Proven())
 }
 
 // awaitPossibleQuorum waits instead of recovering if the members with data have a leader, or are enough to elect one.
@@ -57,15 +54,13 @@ func awaitPossibleQuorum(c *state.Cluster, survey memberSurvey) *decision.Decisi
 	withLeader := list.Filter(survey.membersWithData, func(m state.Member) bool { return m.Agent.Etcd != nil && m.Agent.Etcd.Leader != 0 && !m.IsLearner() })
 	if len(withLeader) > 0 {
 		return decision.Wait(reason.MembersUnreachable, fmt.Sprintf(
-			"etcd did not answer the operator, but there is a leader according to %s, so no recovery is needed now. "+
-				"If this lasts, check the network between the operator and the pods.",
-			list.Join(state.MemberNames(withLeader))))
+			"etcd did not answer the operator, but there is a leader according to %s, so no recovery is needed now",
+			list.Join(state.MemberNames(withLeader)))).Advise(advice.CheckOperatorNetwork)
 	}
 	if quorum := survey.possibleQuorum(); len(quorum) > 0 {
 		return decision.Wait(reason.QuorumLost, fmt.Sprintf(
-			"%s have their data and are a quorum. They elect a leader as soon as they reach each other. "+
-				"If they do not, check what is between them: NetworkPolicies, DNS, certificates.",
-			list.Join(state.MemberNames(quorum))))
+			"%s have their data and are a quorum. They elect a leader as soon as they reach each other",
+			list.Join(state.MemberNames(quorum)))).Advise(advice.CheckPeerNetwork)
 	}
 	return nil
 }
@@ -78,34 +73,30 @@ func reportUndeterminedMembers(c *state.Cluster, survey memberSurvey, restoreNam
 	}
 	undeclarable := list.Filter(survey.undetermined, func(m absentMember) bool { return !canDeclareLost(c, m) })
 	if unread := list.Filter(list.Map(undeclarable, absentMember.member), func(m state.Member) bool { return hasPVCBeyondReplicas(c, m) }); len(unread) > 0 {
-		return decision.Blocked(reason.QuorumLost, fmt.Sprintf(
-			"Recovery is blocked: PVC %s may have data, but no pod reads it. To start one, run `kubectl scale statefulset %s --replicas=%d`.",
-			list.JoinQuoted(state.PVCNames(unread)), unread[0].ClusterName(), len(c.Members))+
-			decision.LastResort(c, " Only if its volume is gone or its data is not needed, delete the PVC instead."))
+		return decision.Blocked(reason.QuorumLost, fmt.Sprintf("Recovery is blocked: PVC %s may have data, but no pod reads it", list.JoinQuoted(state.PVCNames(unread))),
+			advice.StartUnreadPods.With("replicas", len(c.Members)), state.WithVolumesOf(advice.DeleteUnusedPVCs, unread...))
 	}
 	if len(undeclarable) > 0 {
-		return awaitUndeterminedMembers(c, survey,
-			fmt.Sprintf("The recovery cannot begin while a member may have writes that no other has. %s.", describeUnreachable(undeclarable, nil)),
-			"Bring these members back if you can. They cannot be declared lost by spec.lostMembers. "+
-				"Only if a member will never run again, delete its PVC and its pod. These writes are then lost.")
+		return awaitUndeterminedMembers(c, survey, fmt.Sprintf("The recovery cannot begin while a member may have writes that no other has. %s. "+
+			"spec.lostMembers does not apply to such a member", describeUnreachable(undeclarable, nil)),
+			state.WithVolumesOf(advice.AcceptLossOfWrites, list.Map(undeclarable, absentMember.member)...))
 	}
-	advice := declareLostAdvice(survey, restoreName)
-	d := awaitUndeterminedMembers(c, survey,
-		fmt.Sprintf("The recovery cannot begin while a member may still have data. %s.", describeUnreachable(survey.undetermined, survey.unknownMembers)), advice)
-	if d.Outcome == decision.OutcomeWait && slices.ContainsFunc(survey.undetermined, func(m absentMember) bool { return m.Pod == state.PodTerminating }) {
-		d.Message += decision.LastResort(c, " "+advice) // A pod on a dead node never stops.
-	}
-	return d
+	declareLost := declareLostAdvice(survey, restoreName)
+	isTerminating := func(m absentMember) bool { return m.Pod == state.PodTerminating } // A pod on a dead node never stops.
+	return awaitUndeterminedMembers(c, survey,
+		"The recovery cannot begin while a member may still have data. "+describeUnreachable(survey.undetermined, survey.unknownMembers), declareLost).
+		Advise(declareLost.If(slices.ContainsFunc(survey.undetermined, isTerminating)))
 }
 
 // awaitUndeterminedMembers waits while the pods of these members are only stopping or starting, up to
-// spec.quorumLoss.after. Any other case that lasts needs the user, and gets the advice.
-func awaitUndeterminedMembers(c *state.Cluster, survey memberSurvey, cause, advice string) *decision.Decision {
+// spec.quorumLoss.after. Any other case that lasts needs the user, and gets the last resort.
+func awaitUndeterminedMembers(c *state.Cluster, survey memberSurvey, cause string, lastResort advice.Advice) *decision.Decision {
 	needsUser := slices.ContainsFunc(survey.undetermined, func(m absentMember) bool { return m.Pod == state.PodRunning || m.Problem != nil })
 	if needsUser || len(survey.undetermined) == 0 || len(survey.unknownMembers) > 0 || c.QuorumLossTimedOut {
-		return decision.BlockedOnceLasted(c, reason.QuorumLost, cause, advice)
+		return decision.Blocked(reason.QuorumLost, cause, state.AdviceFor(list.Map(survey.undetermined, absentMember.member)...)...).
+			Advise(advice.BringMembersBack, lastResort).IfLasting()
 	}
-	return decision.Wait(reason.QuorumLost, cause+" Quorate waits for these pods.")
+	return decision.Wait(reason.QuorumLost, cause).Note("Quorate waits for these pods")
 }
 
 // hasPVCBeyondReplicas reports whether a member has a PVC at an ordinal for which the StatefulSet creates no pod.
@@ -125,7 +116,7 @@ func describeUnreachable(undetermined []absentMember, unknownMembers etcd.Member
 	return strings.Join(parts, ". ")
 }
 
-func declareLostAdvice(survey memberSurvey, restoreName string) string {
+func declareLostAdvice(survey memberSurvey, restoreName string) advice.Advice {
 	var lost []etcd.MemberID
 	for _, m := range survey.undetermined {
 		lost = append(lost, m.ids...)
@@ -133,11 +124,8 @@ func declareLostAdvice(survey memberSurvey, restoreName string) string {
 	for _, entry := range survey.unknownMembers {
 		lost = append(lost, entry.ID)
 	}
-	instruction := fmt.Sprintf("edit EtcdRestore %q and set spec.lostMembers: [%s]", restoreName, list.JoinIDs(lost))
 	if restoreName == "" {
-		instruction = fmt.Sprintf("restore with the flags --survivor --lost-member %s, or apply an EtcdRestore with spec.source: Survivor and spec.lostMembers: [%s]",
-			strings.ReplaceAll(list.JoinIDs(lost), " ", ""), list.JoinIDs(lost))
+		return advice.RecoverWithoutMembers.With("ids", list.JoinIDs(lost))
 	}
-	return "Bring these members back if you can. Only if a member will never run again, " + instruction +
-		". Its PVC is then deleted, with the writes that only it has. If it still runs somewhere, there will be two clusters."
+	return advice.DeclareMembersLost.With("restore", restoreName, "ids", list.JoinIDs(lost))
 }

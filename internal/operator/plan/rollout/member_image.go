@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -19,7 +20,7 @@ func UpdateMemberImage(c *state.Cluster) *decision.Decision {
 	case image.ValidatorPod != "" && lacksQuota(&c.Observation):
 		return decision.Act(action.DeleteObjects{Objects: []string{"Pod/" + image.ValidatorPod}}, reason.UpdatingObjects,
 			fmt.Sprintf("Deleting Pod/%s, because a member needs its share of the ResourceQuota.", image.ValidatorPod))
-	case c.Template.Changes.Any() || ExplainUnusableImage(&c.Observation) != "": // A rollout takes the image with it. See UpdateTemplate.
+	case c.Template.Changes.Any() || UnusableImageProblem(&c.Observation) != nil: // A rollout takes the image with it. See UpdateTemplate.
 		return nil
 	case image.Validation == state.ValidationPassed:
 		return decision.Act(action.UpdateImage{Image: image.Desired}, reason.UpdatingObjects,
@@ -46,7 +47,7 @@ func startImageValidation(c *state.Cluster) *decision.Decision {
 // IsImageUndecided reports whether a rollout must wait to learn which image it uses: the operator's if that works, and
 // otherwise the kept one.
 func IsImageUndecided(c *state.Cluster) bool {
-	return c.Image.Kept && c.Image.Validation != state.ValidationPassed && ExplainUnusableImage(&c.Observation) == ""
+	return c.Image.Kept && c.Image.Validation != state.ValidationPassed && UnusableImageProblem(&c.Observation) == nil
 }
 
 // isAwaitingPodCreation reports whether the StatefulSet is about to create a pod, whose quota no other pod may take.
@@ -66,21 +67,21 @@ func CannotPullOperatorImage(o *state.Observation) bool {
 	})
 }
 
-// ExplainUnusableImage returns why a cluster cannot get the operator's member image, worded to follow "because". It
-// returns "" if no obstacle is known.
-func ExplainUnusableImage(o *state.Observation) string {
+// UnusableImageProblem returns why a cluster cannot get the operator's member image, or nil if no obstacle is known.
+func UnusableImageProblem(o *state.Observation) *state.Problem {
 	switch {
 	case !o.Image.Kept:
-		return ""
+		return nil
 	case o.Image.Validation == state.ValidationFailed:
-		return o.Image.ValidationError
+		return &state.Problem{Message: o.Image.ValidationError, Advice: o.Image.Advice}
 	case lacksQuota(o):
-		return "the namespace's ResourceQuota has no room for the pod that validates it. Raise the quota"
+		return &state.Problem{Message: "the namespace's ResourceQuota has no room for the pod that validates it", Advice: []advice.Advice{advice.RaiseResourceQuota}}
 	}
 	for _, a := range []action.Action{action.ValidateImage{}, action.UpdateImage{}} {
 		if failure := o.RejectedActions[action.Describe(a).Name]; failure.Failed() && failure.Cause != state.CauseTransient {
-			return "Kubernetes refuses a request: " + failure.Message + ". Fix the cause of this refusal. Quorate tries again every minute"
+			_, fix := decision.ClassifyRejection(failure)
+			return &state.Problem{Message: "Kubernetes refuses a request: " + failure.Message + ". Quorate tries again every minute", Advice: []advice.Advice{fix}}
 		}
 	}
-	return ""
+	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -48,21 +49,21 @@ func ReportPendingPodUpdate(c *state.Cluster) *decision.Decision {
 	needsUpdate := func(m state.Member) bool { return m.InPlaceChanges.Any() }
 	if d := decision.ReportRejection(c, action.UpdatePod{}, "The running pods cannot be updated"); d != nil && slices.ContainsFunc(c.Members, needsUpdate) {
 		if problem := c.Template.PodRejection; problem != nil && problem.Reason == reason.PodRejected { // A LimitRange rejects the new resources.
-			return decision.Blocked(problem.Reason, "The running pods keep their resources, because "+problem.Message+" Until then, a pod that ends does not come back.")
+			return decision.AwaitProblem(problem, "The running pods keep their resources, because ").Note("A pod that ends now does not come back")
 		}
 		return d
 	}
 	notReady := c.NotReadyVotersExcept(state.ListedMember{})
 	for _, m := range c.Members {
 		if m.PendingResize != "" { // The wait may be long, so the message must also report members that are down.
-			return decision.AwaitListed(notReady, reason.UpdatingPods, fmt.Sprintf("%s%s: %s.", decision.UnhealthyVotersNote(c), m.Name, m.PendingResize))
+			return decision.AwaitListed(notReady, reason.UpdatingPods, fmt.Sprintf("%s: %s", m.Name, m.PendingResize)).Join(decision.UnhealthyVotersWarning(c))
 		}
 	}
 	for _, m := range c.Members {
 		if m.InPlaceChanges.Has(state.FieldResources) && len(notReady) > 0 {
 			return decision.WithReplaceAdvice(c, notReady, decision.AwaitListed(notReady, reason.UpdatingPods, fmt.Sprintf(
-				"%s of pod %q is updated once every voter is healthy and has caught up. Waiting for %s. If the change is the cause, revert it.",
-				m.InPlaceChanges, m.Name, c.ExplainNotReady(notReady))))
+				"%s of pod %q is updated once every voter is healthy and has caught up. Waiting for %s.",
+				m.InPlaceChanges, m.Name, c.ExplainNotReady(notReady))).Advise(advice.RevertSpecChange))
 		}
 	}
 	return nil

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/certificates"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
@@ -56,10 +58,9 @@ func CheckSpecChange(c *state.Cluster) *decision.Decision {
 	for _, voter := range c.Voters() {
 		if quota := c.Template.QuotaBytes; quota > 0 && voter.IsRunning() &&
 			quota < voter.Replica.Agent.Etcd.Quota && state.IsNearQuota(voter.Replica.Agent.Etcd.DBSize, quota) {
-			return decision.Blocked(reason.BadConfig, fmt.Sprintf(
-				"The new quota would be %s, but the database of %s has %s: etcd would refuse all writes. "+
-					"Raise spec.etcd.quotaBackend. Or delete keys, compact and defragment first. %s",
-				state.FormatMiB(quota), voter.Replica.Name, state.FormatMiB(voter.Replica.Agent.Etcd.DBSize), membersKeepRunningNote))
+			status := voter.Replica.Agent.Etcd
+			return decision.Blocked(reason.BadConfig, fmt.Sprintf("The new quota would be %s, but the database of %s has %s, so etcd would refuse all writes",
+				state.FormatMiB(quota), voter.Replica.Name, state.FormatMiB(status.DBSize)), c.QuotaAdvice(status.Quota, 0), advice.ShowUsage).Note(membersKeepRunningNote)
 		}
 	}
 	return nil
@@ -84,14 +85,13 @@ func CheckValidation(c *state.Cluster) *decision.Decision {
 		if template.Changes.Has(state.FieldEnv) {
 			fields = "spec.podTemplate.env or spec.etcd"
 		}
-		return decision.Blocked(reason.BadConfig, fmt.Sprintf(
-			"etcd %s does not accept the new spec (%s): %s. Correct %s. %s",
-			c.NextVersion(), template.Changes, strings.TrimSuffix(template.ValidationError, "."), fields, membersKeepRunningNote))
+		return decision.Blocked(reason.BadConfig,
+			fmt.Sprintf("etcd %s does not accept the new spec (%s): %s", c.NextVersion(), template.Changes, message.Clause(template.ValidationError)),
+			advice.CorrectSpec.With("field", fields)).Note(membersKeepRunningNote)
 	case template.ValidationProblem != nil:
-		return decision.Blocked(template.ValidationProblem.Reason, fmt.Sprintf(
-			"No member restarts for the new spec (%s), because the pod that validates it does not start: %s. "+
-				"If the change is the cause, correct or revert it. %s",
-			template.Changes, strings.TrimSuffix(template.ValidationProblem.Message, "."), membersKeepRunningNote))
+		problem := template.ValidationProblem
+		return decision.Blocked(problem.Reason, fmt.Sprintf("No member restarts for the new spec (%s), because the pod that validates it does not start: %s",
+			template.Changes, problem.Message), problem.Advice...).Advise(advice.RevertSpecChange).Note(membersKeepRunningNote)
 	case template.Validation == state.ValidationRunning:
 		return decision.Wait(reason.RollingOut, fmt.Sprintf("Checking whether etcd %s accepts %s.", c.NextVersion(), template.Changes))
 	default:
@@ -143,9 +143,8 @@ func checkTemplateApproval(c *state.Cluster) *decision.Decision {
 
 func awaitApproval(c *state.Cluster, voter state.ListedMember, change string) *decision.Decision {
 	approval := requiredApproval(c, voter)
-	d := decision.Blocked(reason.AwaitingApproval, fmt.Sprintf(
-		"%s must restart (%s), and spec.update.mode is Supervised. To approve, annotate the EtcdCluster with etcd.quorate.dev/approve=%s.",
-		voter, change, approval.Value()))
+	d := decision.Blocked(reason.AwaitingApproval, fmt.Sprintf("%s must restart (%s), and spec.update.mode is Supervised", voter, change),
+		advice.ApproveRestart.With("approval", approval.Value()))
 	d.PendingApproval = &approval
 	return d
 }
@@ -206,17 +205,16 @@ func restartVoter(c *state.Cluster, voter state.ListedMember) *decision.Decision
 		return decision.Wait(reason.RollingOut, fmt.Sprintf("%s %s, once its database is defragmented.", voter, requirement))
 	}
 	if notReady := c.NotReadyVotersExcept(voter); len(notReady) > 0 {
-		advice := certificates.SplitTrustAdvice(c)
-		if slices.ContainsFunc(notReady, func(l state.ListedMember) bool { return l.Replica != nil && l.Replica.Problem != nil }) {
-			advice = " If the change is the cause, correct or revert it."
+		d := decision.AwaitListed(notReady, reason.RollingOut,
+			fmt.Sprintf("%s %s, once every other voter is healthy and has caught up. Waiting for %s", voter, requirement, c.ExplainNotReady(notReady)))
+		if state.FirstProblemReason(state.Replicas(notReady)) != "" {
+			return d.Advise(advice.RevertSpecChange)
 		}
-		return decision.AwaitListed(notReady, reason.RollingOut, fmt.Sprintf("%s %s, once every other voter is healthy and has caught up. Waiting for %s.%s",
-			voter, requirement, c.ExplainNotReady(notReady), advice))
+		return d.Join(certificates.SplitTrustNote(c))
 	}
 	if problem := objects.NewPodProblem(c); problem != nil {
-		return decision.AwaitProblem(problem,
-			"The rollout is on hold, because "+problem.Message+
-				" CA rotation and defragmentation are on hold too. Do not delete pods now: they might not come back.")
+		return decision.AwaitProblem(problem, "The rollout is on hold, because ").
+			Note("CA rotation and defragmentation are on hold too. A pod that is deleted now might not come back")
 	}
 	if c.IsInQuorum(voter) && c.Supervised && c.ApprovedRestart != requiredApproval(c, voter).Value() {
 		return awaitApproval(c, voter, voter.Replica.RestartChanges)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -41,5 +42,5 @@ func ReportQueuedRollout(c *state.Cluster) *decision.Decision {
 		return nil
 	}
 	return decision.Wait(reason.RolloutQueued, "The members must restart, but the operator has reached its limit of concurrent rollouts. "+
-		"All voters are healthy. Wait for this cluster's turn, or raise the operator's flag --max-concurrent-rollouts.")
+		"All voters are healthy, and this cluster waits for its turn").Advise(advice.RaiseRolloutLimit)
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
@@ -131,9 +132,9 @@ func prepareMembers(c *state.Cluster, to etcd.Version, summary string) *decision
 			return decision.Act(action.PrepareMember{Name: voter.Replica.Name, To: to.Line()}, reason.RollingOut,
 				fmt.Sprintf("%s. Preparing %s: its data must be readable by %s, and a snapshot of its database is kept on the volume.", summary, voter, to.Line()))
 		case preparation.State == memberapi.PreparationBlocked:
-			return decision.Blocked(reason.IncompatibleVersion, fmt.Sprintf(
-				"%s, but %s cannot be prepared for it: %s %s To change anything else first, such as the StorageClass, set spec.version to %s.",
-				summary, voter, preparation.Message, membersKeepRunningNote, voter.Replica.Agent.Binary))
+			return decision.Blocked(reason.IncompatibleVersion,
+				fmt.Sprintf("%s, but %s cannot be prepared for it: %s", summary, voter, message.Clause(preparation.Message)),
+				voter.Replica.AgentAdvice(preparation.Advice)...).Advise(keepVersionAdvice(c)).Note(membersKeepRunningNote)
 		case preparation.State != memberapi.PreparationReady:
 			return decision.Wait(reason.RollingOut, fmt.Sprintf("%s. Waiting until %s is prepared: it saves a snapshot of its database on the volume.", summary, voter))
 		}

@@ -1,10 +1,12 @@
 package rollout
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
@@ -36,20 +38,26 @@ func MarkChosenPatch(c *state.Cluster) *decision.Decision {
 	return decision.Act(action.MarkVersion{PVCs: pvcs}, reason.MarkingVolumes, fmt.Sprintf("Updating the annotations of the PVCs for etcd %s.", c.Version))
 }
 
-// ImageVersionNote names the versions that work if a member image cannot be pulled. It is empty, or starts with a space.
-func ImageVersionNote(c *state.Cluster, d decision.Decision) (note string) {
+// ImageVersionNote names the versions that work if a member image cannot be pulled.
+func ImageVersionNote(c *state.Cluster, d decision.Decision) (n decision.Note) {
 	if d.Reason != reason.ImagePullFailed && !CannotPullOperatorImage(&c.Observation) {
-		return ""
+		return n
 	}
 	next, supported := nextSupportedVersion(c)
-	if supported && !next.Published() {
-		note = fmt.Sprintf(" This release of Quorate publishes no image for etcd %s. Build one, or set spec.version to a published patch: %s.",
-			next, strings.Join(list.Map(etcd.PublishedReleases(), etcd.Version.String), ", "))
+	if published, _ := etcd.DefaultRelease(next.Line()); supported && !next.Published() {
+		n.Message = n.Note(fmt.Sprintf("This release of Quorate publishes no image for etcd %s, only for %s",
+			next, list.Join(list.Map(etcd.PublishedReleases(), etcd.Version.String)))).Advise(advice.ChangeVersion.With("version", published))
 	}
-	if current, known := templateVersion(c); c.FollowsLine && known && current != next && current.Line() == state.ReleaseLine(c.Version) {
-		note += fmt.Sprintf(" To keep the current patch, set spec.version to %s.", current)
+	if current, known := templateVersion(c); known && current != next && c.WasFormed() {
+		n.Message = n.Advise(keepVersionAdvice(c))
 	}
-	return note
+	n.IsBestAdvice = supported && !next.Published()
+	return n
+}
+
+func keepVersionAdvice(c *state.Cluster) advice.Advice {
+	current, known := templateVersion(c)
+	return advice.KeepVersion.With("version", current).If(known && current.Supported())
 }
 
 // RejectUnsupportedVersion starts no pod with an unsupported etcd version. A formed cluster keeps its current version
@@ -61,7 +69,7 @@ func RejectUnsupportedVersion(c *state.Cluster) *decision.Decision {
 	if _, ok := c.SupportedVersion(); ok {
 		return nil
 	}
-	return decision.Blocked(reason.VersionUnsupported, UnsupportedVersionMessage(c.Version))
+	return ReportUnsupportedVersion(c)
 }
 
 // nextSupportedVersion parses NextVersion. It returns false if the version is invalid or not supported.
@@ -75,13 +83,13 @@ func nextSupportedVersion(c *state.Cluster) (etcd.Version, bool) {
 func checkVersionChange(c *state.Cluster) *decision.Decision {
 	to, ok := nextSupportedVersion(c)
 	if !ok {
-		return decision.Blocked(reason.VersionUnsupported, UnsupportedVersionMessage(c.Version)+" "+membersKeepRunningNote)
+		return ReportUnsupportedVersion(c).Note(membersKeepRunningNote)
 	}
 	for _, from := range versionsInUse(c) {
 		if len(etcd.UpgradePath(from, to)) != 1 && !c.IsDataVersionIncompatible() {
 			return decision.Blocked(reason.IncompatibleVersion, fmt.Sprintf(
-				"Members run etcd %s, which cannot change directly to %s. Check that the member image for %s contains that version, "+
-					"and that no admission policy replaces it. Then delete their pods, one at a time. %s", from, to, c.Template.Version, membersKeepRunningNote))
+				"Members run etcd %s, although their pods were created for %s. That version cannot change directly to %s", from, c.Template.Version, to),
+				advice.CheckMemberImage).Note(membersKeepRunningNote)
 		}
 	}
 	return nil
@@ -94,9 +102,9 @@ func WithVersionPath(decide decision.Func) decision.Func {
 		if d == nil || len(c.VersionPath) < 2 {
 			return d
 		}
-		d.Message += fmt.Sprintf(" The path to spec.version is %s.", strings.Join(c.VersionPath, ", then "))
+		d.Note("The path to spec.version is " + strings.Join(c.VersionPath, ", then "))
 		if c.Template.ValidationProblem != nil {
-			d.Message += fmt.Sprintf(" To go through another release of %s, set spec.version to it first.", state.ReleaseLine(c.NextVersion()))
+			d.Note(fmt.Sprintf("It goes through another release of %s if spec.version names that first", state.ReleaseLine(c.NextVersion())))
 		}
 		return d
 	}
@@ -113,7 +121,9 @@ func versionsInUse(c *state.Cluster) []etcd.Version {
 	return state.ParseVersions(reported)
 }
 
-func UnsupportedVersionMessage(version string) string {
-	return fmt.Sprintf("This release of Quorate does not support spec.version %q. Set it to a release of etcd that it supports: %s.",
-		version, strings.Join(etcd.SupportedLines(), ", "))
+// ReportUnsupportedVersion advises the version that the members have, or else the newest line.
+func ReportUnsupportedVersion(c *state.Cluster) *decision.Decision {
+	lines := etcd.SupportedLines()
+	return decision.Blocked(reason.VersionUnsupported, fmt.Sprintf("This release of Quorate does not support spec.version %q, only %s", c.Version, list.Join(lines)),
+		cmp.Or(keepVersionAdvice(c).If(c.WasFormed()), advice.ChangeVersion.With("version", lines[len(lines)-1])))
 }

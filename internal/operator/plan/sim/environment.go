@@ -1,8 +1,7 @@
 package sim
 
 import (
-	"fmt"
-	"strings"
+	"slices"
 )
 
 // addProgress adds the transitions that a fair run eventually takes: Kubernetes, the agents and etcd make progress,
@@ -166,7 +165,7 @@ func (s *State) addFaultRecovery(out *transitions, i int) {
 
 // addManualWipe models a user who follows the advice in the condition when an agent cannot wipe a failed bootstrap.
 func (s *State) addManualWipe(out *transitions, i int) {
-	if strings.Contains(s.Decide(false).Message, "Delete the PVC of "+string(memberNames[i])+", then its pod") {
+	if s.isAdvisedToDiscard(i, 1, true) {
 		s.addNodeTransition(out, pvcDeletedAsAdvised, i, func(n *node) { n.pvc, n.pod = pvcDeleting, podTerminating })
 	}
 }
@@ -174,11 +173,11 @@ func (s *State) addManualWipe(out *transitions, i int) {
 // addManualReplacement models a user who follows the advice in the condition when a PVC has a foreign volume.
 func (s *State) addManualReplacement(out *transitions, i int) {
 	member := s.memberAt(i)
-	advised := member.id != 0 && s.spec.replace != member && strings.Contains(s.Decide(false).Message, "replace="+member.memberID().String())
+	advised := member.id != 0 && s.spec.replace != member && slices.Contains(s.Decide(false).Replaceable, member.memberID())
 	if advised {
 		s.addTransition(out, replacedAsAdvised, i, func(s *State) { s.spec.replace = member })
 	}
-	if n := &s.nodes[i]; n.id == 0 && n.pvc == pvcBound && strings.Contains(s.Decide(false).Message, fmt.Sprintf("Delete PVC %q ", pvcNames[1][i])) {
+	if n := &s.nodes[i]; n.id == 0 && n.pvc == pvcBound && s.isAdvisedToDiscard(i, 1, false) {
 		s.addNodeTransition(out, pvcDeletedAsAdvised, i, func(n *node) { n.pvc = pvcDeleting })
 	}
 }

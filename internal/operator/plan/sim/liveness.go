@@ -109,7 +109,7 @@ func (s *State) checkQuiescent() string {
 	case s.bootstrap.recordedCluster != 0 && r.hasLaterEpochServed():
 		violation = "older data is served in the place of the latest"
 	case s.options.PVCDeletions && s.hasLeader() && !s.anyNode(func(n *node) bool { return n.confirmed }):
-		violation = violationUnless(d.Outcome == decision.OutcomeBlocked && strings.Contains(d.Message, "are being deleted"), "it never serves, and does not say why")
+		violation = violationUnless(d.Outcome == decision.OutcomeBlocked && strings.Contains(d.Message.Explanation(), "are being deleted"), "it never serves, and does not say why")
 	case s.scope != scopeFull || s.bootstrap.recordedCluster == 0:
 		violation = s.checkBootstrapOrRestoreOutcome(d)
 	default:
@@ -124,7 +124,7 @@ func (s *State) checkQuiescent() string {
 // checkHibernationOutcome is checkQuiescent for a cluster with spec.hibernated.
 func (s *State) checkHibernationOutcome(d decision.Decision) string {
 	if (s.outagesPersist || !s.hasQuorum() || s.hasKeyMismatch()) && s.hasPodOnDeletedPVC() {
-		return violationUnless(strings.Contains(d.Message, "not hibernated yet"), "it waits to hibernate, and does not say so")
+		return violationUnless(strings.Contains(d.Message.Explanation(), "not hibernated yet"), "it waits to hibernate, and does not say so")
 	}
 	return violationUnless(d.Reason == reason.Hibernated && !s.hasPods(), "it does not hibernate")
 }
@@ -136,7 +136,7 @@ func (s *State) checkFormedOutcome(d decision.Decision) string {
 		return s.checkQuorumLossReported(d)
 	case !s.hasQuorum() && s.anyNode(func(n *node) bool { return n.isStartRefused() && n.canRun() && n.pvc == pvcDeleting }):
 		// Only a new pod would start etcd, but deleting the old pod would destroy the data.
-		return violationUnless(d.Outcome == decision.OutcomeBlocked && strings.Contains(d.Message, "Do not delete the pods of"),
+		return violationUnless(d.Outcome == decision.OutcomeBlocked && strings.Contains(d.Message.Explanation(), "Their data is lost if the pods of"),
 			"data would end with its pod, and nobody is warned")
 	case s.hasKeyMismatch():
 		return violationUnless(d.Reason == reason.KeysDiffer || s.alarm.id != 0 && d.Outcome == decision.OutcomeBlocked, "the keys differ, and it does not say so")
@@ -271,5 +271,5 @@ func formatDecision(d decision.Decision) string {
 	if d.Action != nil {
 		head += ": " + action.Describe(d.Action).String()
 	}
-	return head + "\n    " + d.Message
+	return head + "\n    " + d.Message.String()
 }

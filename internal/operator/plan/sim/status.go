@@ -66,7 +66,7 @@ func (s *State) hashStatusInputs(o *state.Observation, d *decision.Decision) uin
 	}
 	var h maphash.Hash
 	h.SetSeed(checked.seed)
-	maphash.WriteComparable(&h, [...]string{string(d.Outcome), string(d.Reason), string(d.Phase), d.Message})
+	maphash.WriteComparable(&h, [...]string{string(d.Outcome), string(d.Reason), string(d.Phase), d.Message.Explanation()})
 	maphash.WriteComparable(&h, [...]bool{view.IsReady(), s.spec.hibernated, o.Etcd.QuorumReadOK, o.HasQuorum(), o.Record.ClusterID == 0, o.WasFormed()})
 	maphash.WriteComparable(&h, [...]int{int(s.spec.replicas), len(o.Etcd.Members.Voters()), o.CountKnownVoters()})
 	if o.RestoreRequest != nil {

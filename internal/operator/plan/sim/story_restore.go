@@ -68,7 +68,7 @@ func (s *Story) restoreKeywords() keywords {
 		"gone":     model.deleteRestore,
 		"kept":     func() { model.updateRestore((*inPlaceRestore).expireRetention) }, // kept=over ends the retention of the old volumes
 		"unlabelled": withParsed(func(epoch int) { // the PVC of demo-0 in the given epoch has no labels
-			s.overlay.UnlabeledPVCs = state.UnlabeledPVCs{PVCs: []state.EpochPVC{{Name: pvcNames[epoch][0], Epoch: epoch}}, MissingLabels: "LABELS"}
+			s.overlay.UnlabeledPVCs = state.UnlabeledPVCs{PVCs: []state.EpochPVC{{Name: pvcNames[epoch][0], Epoch: epoch}}, MissingLabels: []string{"app=demo"}}
 		}),
 		"proof": func(value string) { // the state of the verification Job: Succeeded, or Failed:"why"
 			jobState, failure, _ := strings.Cut(value, ":")

@@ -3,9 +3,9 @@ package state
 import (
 	"cmp"
 	"fmt"
-	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -42,7 +42,7 @@ func (c *Cluster) verdictFromAgent(m Member) (Verdict, string) {
 	case m.Agent.Member != m.Name || m.HasForeignVolume(): // The member's own volume may still exist elsewhere.
 		return VerdictUnknown, ""
 	case m.IsDataLossConfirmed():
-		return VerdictLost, strings.TrimSuffix(m.Agent.Message, ".")
+		return VerdictLost, message.Clause(m.Agent.Message)
 	case m.Agent.State == memberapi.StateRemoved:
 		return VerdictEmpty, "the cluster has removed it"
 	case c.PredatesRecovery(m):

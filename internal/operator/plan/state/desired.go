@@ -106,10 +106,12 @@ type Defragmentation struct {
 	ExtraPauseSecondsPerGiB float64
 }
 
+// LargestMaxPauseSeconds is the API's limit of maxPause.
+const LargestMaxPauseSeconds = 30 * 60
+
 // AllowedPauseSeconds returns how long a defragmentation may take that leaves a database of the given size.
 func (d Defragmentation) AllowedPauseSeconds(databaseBytes int64) float64 {
-	const largestMaxPause = 30 * 60 // as in the API
-	return min(d.MaxPauseSeconds+d.ExtraPauseSecondsPerGiB*float64(max(0, databaseBytes))/(1<<30), largestMaxPause)
+	return min(d.MaxPauseSeconds+d.ExtraPauseSecondsPerGiB*float64(max(0, databaseBytes))/(1<<30), LargestMaxPauseSeconds)
 }
 
 // AcceptsStorageClass reports whether a PVC of this class matches the spec. Any class does if the spec sets none.

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 )
@@ -16,7 +18,7 @@ type Explanation struct{ Subject, Cause string }
 func (e Explanation) String() string { return e.Subject + ": " + e.Cause }
 
 // JoinCauses joins explanations as sentences, without the last period. Causes that differ at most in the name of their
-// subject appear once: "demo-0 (also demo-1, demo-2): its pod is starting". So does the same advice after different causes.
+// subject appear once: "demo-0 (also demo-1, demo-2): its pod is starting".
 func JoinCauses(explanations []Explanation) string {
 	var clauses []string
 	for len(explanations) > 0 {
@@ -33,16 +35,12 @@ func JoinCauses(explanations []Explanation) string {
 		if len(sameCause) > 0 {
 			first.Subject += " (also " + list.Join(sameCause) + ")"
 		}
-		if cause, advice, found := strings.Cut(first.Cause, ". "); found &&
-			slices.ContainsFunc(remaining, func(e Explanation) bool { return strings.HasSuffix(e.Cause, ". "+advice) }) {
-			first.Cause = cause
-		}
 		clauses, explanations = append(clauses, first.String()), remaining
 	}
 	return strings.Join(clauses, ". ")
 }
 
-// NotReadyMessages explains why these members are not ready, in the format of JoinCauses.
+// NotReadyMessages explains why these members are not ready, in the format of JoinCauses. See also AdviceFor.
 func NotReadyMessages(members []Member) string {
 	return JoinCauses(list.Map(members, Member.explainNotReady))
 }
@@ -54,37 +52,55 @@ func (m Member) explainNotReady() Explanation { return Explanation{string(m.Name
 
 // NotReadyCause is NotReadyMessage without the name.
 func (m Member) NotReadyCause() string {
-	switch {
-	case m.Problem != nil:
-		return strings.TrimSuffix(m.Problem.Message, ".")
-	case m.Pod == PodAbsent && m.PVC != nil && m.PVC.Deleting:
-		return fmt.Sprintf("its old PVC %q must be deleted first", m.PVC.Name)
-	case m.Pod == PodAbsent:
-		return "its pod does not exist yet"
-	case m.Pod == PodTerminating:
-		return "its pod is being deleted"
-	case m.Pod == PodPending:
-		return "its pod is starting"
-	case m.Agent == nil:
-		return fmt.Sprintf("its pod does not answer the operator: %s", m.AgentFailure.Message)
-	case m.reportsDataLoss() && !m.IsDataLossConfirmed():
-		return strings.TrimSuffix(m.Agent.Message, ".") + ". Its report is incomplete, and may be wrong. Delete the pod to check again"
-	case m.SeemsEmptied():
-		return "its volume is empty, but held a member before. The disk may only be mounted late, so it is checked again after a minute"
-	case m.IsDiskStalled():
-		return fmt.Sprintf("its disk does not answer, so etcd cannot write. Check its volume%s, and the disks of its node", m.pvcSuffix())
-	case m.Agent.Message != "":
-		return strings.TrimSuffix(m.Agent.Message, ".")
-	}
-	return m.describeAgentState()
+	cause, _ := m.diagnose()
+	return cause
 }
 
-// pvcSuffix returns a message suffix that names the member's PVC, or "" if it has none.
-func (m Member) pvcSuffix() string {
-	if m.PVC == nil {
-		return ""
+// AdviceFor returns the advice for the causes of NotReadyMessages. Advice that several members need appears only for the
+// first, because users repair one member at a time. A last resort appears for each.
+func AdviceFor(members ...Member) (all []advice.Advice) {
+	for _, m := range members {
+		_, own := m.diagnose()
+		for _, a := range own {
+			if a.Name != "" && (a.IsLastResort || !slices.ContainsFunc(all, func(earlier advice.Advice) bool { return earlier.Name == a.Name })) {
+				all = append(all, a)
+			}
+		}
 	}
-	return fmt.Sprintf(" (PVC %q)", m.PVC.Name)
+	return all
+}
+
+// Replicas returns the replicas of those entries of the member list that have one.
+func Replicas(members []ListedMember) []Member {
+	return list.Map(list.Filter(members, func(l ListedMember) bool { return l.Replica != nil }), func(l ListedMember) Member { return *l.Replica })
+}
+
+func (m Member) diagnose() (cause string, _ []advice.Advice) {
+	switch {
+	case m.Problem != nil:
+		return m.Problem.Message, m.Problem.Advice
+	case m.Pod == PodAbsent && m.PVC != nil && m.PVC.Deleting:
+		return fmt.Sprintf("its old PVC %q must be deleted first", m.PVC.Name), nil
+	case m.Pod == PodAbsent:
+		return "its pod does not exist yet", nil
+	case m.Pod == PodTerminating:
+		return "its pod is being deleted", nil
+	case m.Pod == PodPending:
+		return "its pod is starting", nil
+	case m.Agent == nil:
+		return fmt.Sprintf("its pod does not answer the operator (%s)", m.AgentFailure.Message), nil
+	case m.reportsDataLoss() && !m.IsDataLossConfirmed():
+		return message.Clause(m.Agent.Message) + ". Its report is incomplete, and may be wrong", []advice.Advice{m.RestartAdvice()}
+	case m.SeemsEmptied():
+		return "its volume is empty, but held a member before. The disk may only be mounted late, so it is checked again after a minute", nil
+	case m.IsDiskStalled():
+		return "its disk does not answer, so etcd cannot write", []advice.Advice{advice.CheckDisk.With("pod", m.Name)}
+	case m.Agent.Message != "":
+		return message.Clause(m.Agent.Message), m.AgentAdvice(m.Agent.Advice)
+	case m.Agent.State == memberapi.StateRunning && m.MakesNoProgress() && !m.Agent.Etcd.Defragmenting:
+		return m.diagnoseNoProgress()
+	}
+	return m.describeAgentState(), nil
 }
 
 // describeAgentState explains the state of an agent whose report has no message.
@@ -97,9 +113,6 @@ func (m Member) describeAgentState() string {
 	case memberapi.StateRunning:
 		if m.Agent.Etcd != nil && m.Agent.Etcd.Defragmenting {
 			return "its database is being defragmented"
-		}
-		if m.MakesNoProgress() {
-			return m.describeNoProgress()
 		}
 		return "etcd runs, but is not Ready yet"
 	case memberapi.StateStopping:

@@ -1,8 +1,7 @@
 package state
 
 import (
-	"fmt"
-
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -26,16 +25,10 @@ func (m Member) HasEntriesThrough(position memberapi.DatabasePosition) bool {
 // HasUniqueWrites reports whether the member's database was found to have writes that every possible survivor lacks.
 func (m Member) HasUniqueWrites() bool { return m.PVC != nil && m.PVC.UniqueWrites }
 
-// RestorableMessage explains why the member is not ready, and how to restore the cluster from its database.
-func (m Member) RestorableMessage() string {
-	return m.NotReadyMessage() + ". " + m.DatabaseRestoreAdvice()
-}
-
-// DatabaseRestoreAdvice explains how to restore the cluster from the member's database. Agent.Database and PVC must
-// not be nil.
-func (m Member) DatabaseRestoreAdvice() string {
-	return fmt.Sprintf(
-		"Its database can be read, up to revision %d. To bring the cluster back with that data, apply an EtcdRestore with source: "+
-			"Backup and backup: {claimName: %s, file: data/member/snap/db}.",
-		m.Agent.Database.Revision, m.PVC.Name)
+// DatabaseRestoreAdvice advises restoring the cluster from the member's database, if that can be read.
+func (o *Observation) DatabaseRestoreAdvice(m Member) advice.Advice {
+	if m.PVC == nil || m.Agent == nil || m.Agent.Database == nil {
+		return advice.Advice{}
+	}
+	return advice.RestoreFromDatabase.With("pod", m.Name, "revision", m.Agent.Database.Revision, "pvc", m.PVC.Name, "timeline", o.TimelineToReplace())
 }

@@ -1,8 +1,7 @@
 package state
 
 import (
-	"fmt"
-
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/list"
@@ -21,17 +20,15 @@ func (m Member) IsEtcdStuck() bool {
 	return m.MakesNoProgress() && m.Agent.Etcd.NoProgress != memberapi.LoadingSnapshot && !m.Agent.Etcd.Defragmenting && m.Pod != PodTerminating
 }
 
-// describeNoProgress names no index, because that would change the status with every write.
-func (m Member) describeNoProgress() string {
-	restart := fmt.Sprintf("If this continues, restart it, which keeps its data: kubectl delete pod %s", m.Name)
+// diagnoseNoProgress names no index, because that would change the status with every write.
+func (m Member) diagnoseNoProgress() (string, []advice.Advice) {
 	switch m.Agent.Etcd.NoProgress {
 	case memberapi.LoadingSnapshot:
-		return "it is far behind, and is loading the leader's database"
+		return "it is far behind, and is loading the leader's database", nil
 	case memberapi.NotReceiving:
-		return "it knows the leader, but has received no entries from it for at least 30 seconds. " +
-			"Check the network and any proxy between the members (port 2380). " + restart
+		return "it knows the leader, but has received no entries from it for at least 30 seconds", []advice.Advice{m.RestartAdvice(), advice.CheckPeerNetwork}
 	default:
-		return fmt.Sprintf("it has committed entries, but has applied none for at least 30 seconds. Check its log and its volume%s. %s", m.pvcSuffix(), restart)
+		return "it has committed entries, but has applied none for at least 30 seconds", []advice.Advice{m.RestartAdvice(), advice.CheckDisk.With("pod", m.Name)}
 	}
 }
 

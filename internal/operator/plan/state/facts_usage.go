@@ -1,6 +1,10 @@
 package state
 
 import (
+	"slices"
+
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/etcdsettings"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -71,3 +75,38 @@ func (o *Observation) ArchivedRevision(compacted int64) (int64, bool) {
 // IsNearQuota reports whether a size is too close to the quota to disarm the alarm, because the next writes would
 // raise it again. Both are in bytes.
 func IsNearQuota(size, quota int64) bool { return quota > 0 && size > quota/10*9 }
+
+// IsNearlyFull reports whether a size is close enough to the quota to warn. Both are in bytes.
+func IsNearlyFull(size, quota int64) bool { return size > quota/100*etcdsettings.NearlyFullPercent }
+
+// NeedsLargerQuota reports whether the database is full, or nearly full of data that Quorate does not compact. The planner
+// then advises a larger quota, and a member whose default quota is outdated restarts for it.
+func (c *Cluster) NeedsLargerQuota() bool {
+	u, ok := c.DatabaseUsage()
+	return len(c.FullDatabases()) > 0 || ok && (IsNearlyFull(u.LiveBytes, u.Quota) || !c.CompactWhenNeeded && IsNearlyFull(u.LiveBytes+u.HistoryBytes, u.Quota))
+}
+
+// QuotaAdvice names the settings that give the members at least this quota, and this memory limit unless that is zero. Both are in bytes.
+func (c *Cluster) QuotaAdvice(quota, memory int64) advice.Advice {
+	a, size, backend, limit := advice.RaiseQuota, "", "", ""
+	needed, actual := etcdsettings.VolumeBytesForQuota(quota), c.SmallestPVCSize()
+	cannotGrow := needed > actual && c.IsFormed() && slices.ContainsFunc(c.Members, func(m Member) bool { return m.PVC != nil && !m.PVC.Expandable })
+	switch {
+	case cannotGrow && quota <= min(actual, c.StorageSize)-etcdsettings.VolumeReserveBytes: // This leaves less room for a defragmentation.
+		backend = FormatQuantity(quota)
+	case cannotGrow:
+		a = advice.MoveToLargerVolumes
+		fallthrough
+	default:
+		if needed > c.StorageSize {
+			size = FormatQuantity(needed)
+		}
+		if c.QuotaFollowsVolume && quota > etcdsettings.AdvisedQuotaBytes || !c.QuotaFollowsVolume && quota > c.NewVolumeQuota {
+			backend = FormatQuantity(quota)
+		}
+	}
+	if memory > 0 {
+		limit = FormatQuantity(memory)
+	}
+	return a.With("size", size, "quota", backend, "memory", limit).If(size+backend+limit != "" || cannotGrow)
+}

@@ -19,8 +19,9 @@ type Move struct {
 	SourceStopped string
 	// TargetStopped is the annotation etcd.quorate.dev/target-stopped.
 	TargetStopped string
-	// Command is the command line that continues the move, or is empty if it is unknown.
-	Command string
+	// Namespace and Arguments are those of the import command that continues the move. Arguments is empty if that is unknown.
+	Namespace string
+	Arguments []string
 }
 
 // MovePhase mirrors v1alpha1.MovePhase.

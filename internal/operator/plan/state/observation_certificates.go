@@ -1,11 +1,9 @@
 package state
 
 import (
-	"strings"
-
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/advice"
-	"github.com/quorate/quorate/internal/operator/plan/list"
+	"github.com/quorate/quorate/internal/lib/message"
 )
 
 // Certificates is the assessment of the cluster's certificate Secrets.
@@ -56,9 +54,12 @@ type Certificates struct {
 	Rotation *Rotation
 }
 
-// ExternalProblemsMessage joins the messages of ExternalProblems into sentences.
-func (c Certificates) ExternalProblemsMessage() string {
-	return strings.Join(list.Map(c.ExternalProblems, func(p SecretProblem) string { return p.Message }), ". ") + "."
+// ExternalProblemsMessage joins the messages of ExternalProblems.
+func (c Certificates) ExternalProblemsMessage() (m message.Message) {
+	for _, p := range c.ExternalProblems {
+		m = m.Join(message.New(p.Message, p.Advice...))
+	}
+	return m
 }
 
 // SecretProblem is a problem with a certificate Secret that the user or cert-manager provides.

@@ -92,8 +92,8 @@ type EpochPVC struct {
 // belongs to a later epoch.
 type UnlabeledPVCs struct {
 	PVCs []EpochPVC
-	// MissingLabels is formatted as arguments for kubectl label.
-	MissingLabels string
+	// MissingLabels have the form key=value.
+	MissingLabels []string
 }
 
 // BackupSource is the backup from which a cluster is bootstrapped, and the state of the Job that copies it to the members.

@@ -3,19 +3,16 @@ package invariant
 import (
 	"fmt"
 	"regexp"
-	"slices"
 )
 
 var (
-	linkPattern    = regexp.MustCompile(`https://github\.com/`)
-	commandPattern = regexp.MustCompile(`\b(?:kubectl(?: quorate)?|etcdctl|etcdutl) [a-z]+`)
+	advicePattern = regexp.MustCompile(`https://github\.com/|\b(?:kubectl(?: quorate)?|etcdctl|etcdutl) [a-z-]+`)
 	// sentencePattern also accepts a start with a number, a member, a field, or a program whose name is in lower case.
 	sentencePattern           = regexp.MustCompile(`(?s)^(?:[A-Z0-9]|[a-z0-9-]+-\d+\b|spec\.|etcd\b|cert-manager\b).*\.$`)
 	doubledPunctuationPattern = regexp.MustCompile(`[.,;:] ?[.,;:]|  | [.,;:](?: |$)|\(\)|%!`)
 )
 
-// CheckMessage returns the first fault in the form of a message, or nil. One command that is repeated for several
-// members counts once.
+// CheckMessage returns the first fault in the form of a message's explanation, which has no advice, or nil.
 func CheckMessage(message string) error {
 	var fault string
 	switch {
@@ -23,10 +20,8 @@ func CheckMessage(message string) error {
 		fault = "does not start and end as a sentence"
 	case doubledPunctuationPattern.MatchString(message):
 		fault = "has doubled punctuation or an empty part"
-	case len(linkPattern.FindAllString(message, -1)) > 1:
-		fault = "has more than one link"
-	case len(slices.Compact(commandPattern.FindAllString(message, -1))) > 1:
-		fault = "has more than one command"
+	case advicePattern.MatchString(message):
+		fault = "has a command or a link outside of its advice"
 	default:
 		return nil
 	}

@@ -1,0 +1,41 @@
+package advice
+
+// rotateCAs takes its value from the shell, because each rotation needs a new one and the status must not change by itself.
+var rotateCAs = annotateCluster("rotate-ca=$(date +%s)")
+
+const (
+	hibernateAndWake = "hibernate {cluster} && kubectl quorate -n {namespace} wake {cluster}"
+	clientsReload    = ". Clients must load their Secret again"
+)
+
+// Lost or replaced CAs.
+var (
+	RestoreSecrets = define("RestoreSecrets", "If you have a backup of Secret {secrets...}, restore it", kubectl("apply -f {backupFile}"))
+	RotateCAs      = define("RotateCAs", "Without a backup, replace all CAs with the annotation etcd.quorate.dev/rotate-ca. The members restart one at a time"+
+		clientsReload, rotateCAs, see("docs/certificates.md#a-ca-is-lost"))
+	ReplaceLostCAs = define("ReplaceLostCAs", "Without a backup, request new CAs with the annotation etcd.quorate.dev/rotate-ca, stop all members, and start them "+
+		"again. They keep their data"+clientsReload, rotateCAs, plugin(hibernateAndWake), see("docs/certificates.md#a-ca-is-lost"))
+	ReplaceCAsOfDeletedPVCs = define("ReplaceCAsOfDeletedPVCs", "Without a backup, first set the reclaim policy of the members' PersistentVolumes to Retain. "+
+		"Only then replace the CAs and bind the volumes again", see("docs/volumes.md#if-the-cas-were-deleted-too"))
+	ReissueSecrets = define("ReissueSecrets", "If the CA is unchanged or lost, delete Secret {secrets...}, so that it is issued again",
+		kubectl("delete secret {secrets...}"))
+	DiscardReplacedCA = define("DiscardReplacedCA", "Only if the CA was replaced and has no backup, discard it, and request new CAs with the annotation "+
+		"etcd.quorate.dev/rotate-ca", kubectl("label secret {secret} "+group+"/ca-"), kubectl("delete secret {secret}"), rotateCAs, givesUp,
+		see("docs/certificates.md#a-ca-was-replaced-manually"))
+	RepairSplitTrust = define("RepairSplitTrust", "If it does not join within a minute, make the members trust the same CAs again",
+		see("docs/certificates.md#a-ca-was-replaced-manually"))
+	ReloadCertificates = define("ReloadCertificates", "If this lasts for two minutes, restart {pods...}. Members keep their data", kubectl("delete pod {pods...}"))
+)
+
+// Clients.
+var (
+	ReloadClientSecrets = define("ReloadClientSecrets", "Make sure that clients load their Secret again before {time}. "+
+		"For a rotation, spec.tls.caGracePeriod sets how long they have")
+	RestartClients = define("RestartClients", "Renew these certificates if you issue them yourself, and restart the clients. "+
+		"An EtcdUser with a long spec.validity needs that less often")
+	ClosePlaintext    = define("ClosePlaintext", "Once all clients use TLS, set {fields}", patchCluster(`spec.tls.plaintext="Never"`))
+	EnableAuth        = define("EnableAuth", "To admit clients with a password, set {fields}", patchCluster(`spec.auth.mode="Enabled"`))
+	ShowUsers         = define("ShowUsers", "If this lasts, see which EtcdUser is not ready", kubectl("get etcdusers"))
+	CreateRootUser    = define("CreateRootUser", "With the credentials of an administrator of this etcd, create the user root with the role root")
+	StopManagingUsers = define("StopManagingUsers", "To admit etcdctl and all other clients, set {fields}", patchCluster(`spec.auth=null`))
+)
