@@ -28,7 +28,7 @@ func TestDryRunWithIntactDatabase(t *testing.T) {
 		}),
 	}}
 	const want = "If the database of demo-1 (revision 11) goes further than that log, the recovery stops there and deletes nothing."
-	if got := DryRun(state.Desired{Replicas: 3}, observation).Message; !strings.Contains(got, want) {
+	if got := DryRun(state.Desired{Replicas: 3}, observation).Message.String(); !strings.Contains(got, want) {
 		t.Errorf("got message %q, want it to contain %q", got, want)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"go/token"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,7 +18,6 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
-	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -35,7 +33,8 @@ func decideAndCheckPurity(t *testing.T, desired state.Desired, observation state
 	if diff := semanticDiff(d, plan.Next(desired, clone)); diff != "" {
 		t.Fatalf("Next decided differently on equal arguments:\n%s", diff)
 	}
-	if d.Rule == "" || d.Reason == "" || d.Message == "" || (d.Action != nil) != (d.Outcome == decision.OutcomeAct) {
+	if d.Rule == "" || d.Reason == "" || len(d.Message.Cause) == 0 || d.Outcome == decision.OutcomeBlocked && len(d.Message.Advice) == 0 ||
+		(d.Action != nil) != (d.Outcome == decision.OutcomeAct) {
 		t.Fatalf("a decision is incomplete: %+v", d)
 	}
 	requireFieldsMatchMessage(t, d)
@@ -53,17 +52,16 @@ func semanticDiff(a, b any) string {
 // requireFieldsMatchMessage verifies that programs find the same advice in a decision's fields as people do in its message.
 func requireFieldsMatchMessage(t *testing.T, d decision.Decision) {
 	t.Helper()
-	pending := d.PendingApproval
-	if (pending != nil) != (d.Reason == reason.AwaitingApproval) || pending != nil && !strings.Contains(d.Message, "approve="+pending.Value()+".") {
-		t.Fatalf("the pending approval is %+v, but the message is: %s", pending, d.Message)
+	pending, text := d.PendingApproval, d.Message.String()
+	if (pending != nil) != (d.Reason == reason.AwaitingApproval) || pending != nil && !strings.Contains(text, "approve="+pending.Value()+"`") {
+		t.Fatalf("the pending approval is %+v, but the message is: %s", pending, text)
 	}
-	offered := list.Map(replaceAdvicePattern.FindAllStringSubmatch(d.Message, -1), func(match []string) string { return match[1] })
-	if list.JoinIDs(d.Replaceable) != list.Join(offered) {
-		t.Fatalf("the replaceable members are %v, but the message is: %s", d.Replaceable, d.Message)
+	for _, id := range d.Replaceable {
+		if !strings.Contains(text, "replace="+id.String()+".") {
+			t.Fatalf("the replaceable members are %v, but the message is: %s", d.Replaceable, text)
+		}
 	}
 }
-
-var replaceAdvicePattern = regexp.MustCompile(`replace=(\w+) for `)
 
 func deepCopy(t *testing.T, observation state.Observation) state.Observation {
 	t.Helper()

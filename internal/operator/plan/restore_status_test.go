@@ -38,7 +38,7 @@ func TestRestoreWithoutRecord(t *testing.T) {
 		{state.RestoreRequest{Name: "back", UID: "copy", ReplacesTimeline: 9}, reason.TimelineMismatch, "is 9, but the cluster is on timeline 3"},
 	} {
 		got := RestoreRefusal(new(observeThirdTimeline()), &c.request)
-		if got == nil || got.Reason != c.reason || got.Failed == got.Complete || !strings.Contains(got.Message, c.message) {
+		if got == nil || got.Reason != c.reason || got.Failed == got.Complete || !strings.Contains(got.Message.String(), c.message) {
 			t.Errorf("got %+v, want %s: %s", got, c.reason, c.message)
 		}
 		if got := RestoreRefusal(&state.Observation{Record: state.Record{ClusterID: 3}}, &c.request); got == nil || got.Failed {

@@ -5,10 +5,10 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/sim"
@@ -23,19 +23,15 @@ func requireConsistentStatus(t *testing.T, desired state.Desired, o state.Observ
 	// Most stories have no image and no expiry.
 	o.Image.Current, o.Image.Desired = cmp.Or(o.Image.Current, "member:v1"), cmp.Or(o.Image.Desired, "member:v1")
 	o.Certificates.EarliestExpiry = cmp.Or(o.Certificates.EarliestExpiry, "2027-01-01T00:00:00Z")
-	conditions, err := sim.CheckStatus(desired, o, d)
+	messages, err := sim.CheckStatus(desired, o, d)
 	if err != nil {
 		t.Error(err)
 	}
-	var messages []string
-	for _, c := range conditions {
-		if c.Message != "" && isFirst(c.Message) { // A story has no backups.
-			messages = append(messages, c.Message)
-		}
-	}
-	for _, message := range messages {
-		if err := invariant.CheckMessage(message); err != nil {
-			t.Error(err)
+	for _, m := range messages {
+		if text := m.Explanation(); text != "" && isFirst(text) { // A story has no backups.
+			if err := invariant.CheckMessage(text); err != nil {
+				t.Error(err)
+			}
 		}
 	}
 }
@@ -48,16 +44,16 @@ func isFirst(key any) bool {
 	return !found
 }
 
-// lastResortPattern matches advice that deletes data, or gives up a member or a restore.
-var lastResortPattern = regexp.MustCompile(`(?i)\bdelete (?:(?:the|its|this|that|these) )?(?:PVC|EtcdRestore|EtcdCluster)|give that data up|` +
-	`restore a backup|apply an EtcdRestore|lostMembers|/replace=|kubectl quorate replace|member remove`)
+// lastResortPattern matches advice that deletes data, or gives up a member or a restore. It finds advice that lacks its flag.
+var lastResortPattern = regexp.MustCompile(`(?i)\bdelete (?:(?:the|its|this|that|these) )?(?:PVC|EtcdRestore|EtcdCluster)|` +
+	`restore a backup|apply an EtcdRestore|lostMembers|/replace=|quorate -n \S+ (?:replace|restore)|member remove`)
 
 // requireNoDiagnosisFromSlowAnswer lets the linearizable read, each agent, and both together time out once. It verifies
 // that no message then gains advice of last resort, that the status is consistent, and that only advice waits for the
 // outage to last.
 func requireNoDiagnosisFromSlowAnswer(t *testing.T, desired state.Desired, o state.Observation) {
 	t.Helper()
-	before := strings.Join(messagesOf(desired, o), " ")
+	before := adviceOf(desired, o)
 	for silent := -1; silent < len(o.Members); silent++ {
 		for _, readFails := range []bool{false, true} {
 			slow := o
@@ -78,21 +74,20 @@ func requireNoDiagnosisFromSlowAnswer(t *testing.T, desired state.Desired, o sta
 			if _, err := sim.CheckStatus(desired, slow, d); err != nil {
 				t.Errorf("after one slow answer, %v", err)
 			}
-			for _, message := range messagesOf(desired, slow) {
-				if slices.ContainsFunc(lastResortPattern.FindAllString(message, -1), func(advice string) bool { return !strings.Contains(before, advice) }) {
-					t.Errorf("one slow answer leads to advice of last resort: %s", message)
+			for _, a := range adviceOf(desired, slow) {
+				if (a.IsLastResort || lastResortPattern.MatchString(a.String())) && !slices.ContainsFunc(before, func(b advice.Advice) bool { return b.Name == a.Name }) {
+					t.Errorf("one slow answer leads to advice of last resort: %s: %s", d.Message.Explanation(), a.Name)
 				}
 			}
 		}
 	}
 }
 
-// messagesOf returns the messages of the cluster, of its EtcdRestore, and of the same EtcdRestore as a dry run.
-func messagesOf(desired state.Desired, o state.Observation) []string {
+// adviceOf returns the advice of the cluster, of its EtcdRestore, and of the same EtcdRestore as a dry run.
+func adviceOf(desired state.Desired, o state.Observation) []advice.Advice {
 	d := plan.Next(desired, o)
-	messages := []string{d.Message}
-	if o.RestoreRequest != nil {
-		messages = append(messages, plan.RestoreStatusOf(desired, o, d).Message, plan.DryRun(desired, o).Message)
+	if o.RestoreRequest == nil {
+		return d.Message.Advice
 	}
-	return messages
+	return slices.Concat(d.Message.Advice, plan.RestoreStatusOf(desired, o, d).Message.Advice, plan.DryRun(desired, o).Message.Advice)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/sim"
 	"github.com/quorate/quorate/internal/operator/status/invariant"
+	"github.com/quorate/quorate/test/cure"
 	_ "github.com/quorate/quorate/test/fixedreleases"
 )
 
@@ -117,7 +118,7 @@ func (s *story) decide() decision.Decision {
 	}
 	d := decideAndCheckPurity(s.t, s.Desired(), o)
 	requireConsistentStatus(s.t, s.Desired(), o, d)
-	if isFirst([...]any{d.Message, len(o.Members), o.RestoreRequest != nil, o.Record.Restore.InProgress()}) {
+	if isFirst([...]any{d.Message.String(), len(o.Members), o.RestoreRequest != nil, o.Record.Restore.InProgress()}) {
 		requireNoDiagnosisFromSlowAnswer(s.t, s.Desired(), o)
 	}
 	return d
@@ -126,13 +127,13 @@ func (s *story) decide() decision.Decision {
 func (s *story) formatRestoreStatus() string {
 	o := s.Observe()
 	if refusal := plan.RestoreRefusal(&o, o.RestoreRequest); refusal != nil {
-		if err := invariant.CheckMessage(refusal.Message); err != nil {
+		if err := invariant.CheckMessage(refusal.Message.Explanation()); err != nil {
 			s.t.Error(err)
 		}
-		return fmt.Sprintf("blocked=%t failed=%t %s\n    %s\n", refusal.Blocked, refusal.Failed, refusal.Reason, refusal.Message)
+		return fmt.Sprintf("blocked=%t failed=%t %s\n    %s\n", refusal.Blocked, refusal.Failed, refusal.Reason, cure.Format(refusal.Message))
 	}
 	status := plan.RestoreStatusOf(s.Desired(), o, s.decide())
-	return fmt.Sprintf("blocked=%t %s\n    %s\n", status.Blocked, status.Reason, status.Message)
+	return fmt.Sprintf("blocked=%t %s\n    %s\n", status.Blocked, status.Reason, cure.Format(status.Message))
 }
 
 // runRestoreSteps acts until the EtcdRestore is complete, and returns each change of its progress.
@@ -163,7 +164,7 @@ func (s *story) run(stopBefore string) string {
 		before := s.Show()
 		s.Do(d.Action)
 		s.Settle()
-		if s.Show() == before && s.decide().Message == d.Message {
+		if s.Show() == before && s.decide().Message.String() == d.Message.String() {
 			return out.String() + "(done in vain)\n"
 		}
 	}
@@ -176,5 +177,5 @@ func formatDecision(d decision.Decision) string {
 	if d.Action != nil {
 		head += ": " + action.Describe(d.Action).String()
 	}
-	return head + "\n    " + d.Message + "\n"
+	return head + "\n    " + cure.Format(d.Message) + "\n"
 }

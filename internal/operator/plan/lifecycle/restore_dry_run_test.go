@@ -49,7 +49,7 @@ func TestVerificationAdvice(t *testing.T) {
 	for _, verification := range []state.Verification{{State: state.JobFailed}, {State: state.JobRunning, PodProblem: "no node fits"}} {
 		for _, fromPlugin := range []bool{false, true} {
 			status := VerificationStatus(&state.Cluster{}, &state.RestoreRequest{FromPlugin: fromPlugin, Verification: verification})
-			if strings.Contains(status.Message, "delete") == fromPlugin {
+			if strings.Contains(status.Message.String(), "delete") == fromPlugin {
 				t.Errorf("from the plugin: %v: %s", fromPlugin, status.Message)
 			}
 		}

@@ -2,6 +2,9 @@ package sim
 
 import (
 	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/internal/lib/advice"
 )
 
 // addProgress adds the transitions that a fair run eventually takes: Kubernetes, the agents and etcd make progress,
@@ -165,7 +168,7 @@ func (s *State) addFaultRecovery(out *transitions, i int) {
 
 // addManualWipe models a user who follows the advice in the condition when an agent cannot wipe a failed bootstrap.
 func (s *State) addManualWipe(out *transitions, i int) {
-	if s.isAdvisedToDiscard(i, 1, true) {
+	if s.isAdvised(advice.DiscardVolume.Proven(), "pod "+string(memberNames[i])) {
 		s.addNodeTransition(out, pvcDeletedAsAdvised, i, func(n *node) { n.pvc, n.pod = pvcDeleting, podTerminating })
 	}
 }
@@ -177,7 +180,15 @@ func (s *State) addManualReplacement(out *transitions, i int) {
 	if advised {
 		s.addTransition(out, replacedAsAdvised, i, func(s *State) { s.spec.replace = member })
 	}
-	if n := &s.nodes[i]; n.id == 0 && n.pvc == pvcBound && s.isAdvisedToDiscard(i, 1, false) {
+	if n := &s.nodes[i]; n.id == 0 && n.pvc == pvcBound && s.isAdvised(advice.DiscardVolume.Proven(), "pod "+string(memberNames[i])) {
 		s.addNodeTransition(out, pvcDeletedAsAdvised, i, func(n *node) { n.pvc = pvcDeleting })
 	}
+}
+
+// isAdvised reports whether the operator gives an advice like a, whose command ends with suffix.
+func (s *State) isAdvised(a advice.Advice, suffix string) bool {
+	d := s.Decide(false)
+	return d.Action == nil && slices.ContainsFunc(d.Message.Advice, func(given advice.Advice) bool {
+		return given.Name == a.Name && given.IsProven == a.IsProven && strings.HasSuffix(given.Command, suffix)
+	})
 }

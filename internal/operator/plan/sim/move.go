@@ -135,7 +135,7 @@ func (s *Story) moveKeywords() keywords {
 	step := func(to moveStep) func() { return func() { m.step = to } }
 	return keywords{
 		"applied": step(moveApplied), "rehearsed": step(moveRehearsed), "copied": step(moveCopied), "stopped": step(moveSourceStopped),
-		"wrongAnnotation": &m.wrongAnnotation, "command": &s.desired.Move.Command,
+		"wrongAnnotation": &m.wrongAnnotation, "arguments": &s.desired.Move.Arguments,
 		"away":          &o.away,   // the cluster is the source of a move, and has its fence
 		"missed":        &o.missed, // this member of the source has not received the fence
 		"targetStopped": &s.desired.Move.TargetStopped,

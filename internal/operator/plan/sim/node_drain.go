@@ -2,9 +2,9 @@ package sim
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -51,13 +51,13 @@ func (s *State) addCordonProgress(out *transitions, i int) {
 		s.addNodeTransition(out, gracePeriodEnded, i, func(n *node) { n.cordon = pastGracePeriod })
 	case !n.isVoter() && s.canReachQuorum():
 	default:
-		if d := s.Decide(false); d.Action == nil && strings.Contains(d.Message, uncordonCommand(i)) {
+		if s.isAdvised(advice.UncordonNode, nodeName(i)) {
 			s.addNodeTransition(out, nodeUncordoned, i, (*node).uncordon)
 		}
 	}
 }
 
-func uncordonCommand(i int) string { return fmt.Sprintf("`kubectl uncordon node-%d`", i) }
+func nodeName(i int) string { return fmt.Sprint("node-", i) }
 
 func observeEviction(m *state.Member, i int, n *node) {
 	if n.cordon == notCordoned || n.pod != podPending || n.volumeLost {
@@ -66,7 +66,7 @@ func observeEviction(m *state.Member, i int, n *node) {
 	m.Eviction = &state.Eviction{Deadline: "2026-01-01T12:05:00Z", Expired: n.cordon == pastGracePeriod}
 	m.Problem = &state.Problem{
 		Reason: reason.VolumeOnCordonedNode, Transient: !m.Eviction.Expired, Causes: []state.Cause{state.CauseNodeCordoned, state.CauseVolumeNodeAffinity},
-		Message: fmt.Sprintf(`its volume is on the cordoned node "node-%d". To keep it there, run %s`, i, uncordonCommand(i)),
+		Message: fmt.Sprintf("its volume is on the cordoned node %q", nodeName(i)), Advice: []advice.Advice{advice.UncordonNode.With("node", nodeName(i))},
 	}
 }
 

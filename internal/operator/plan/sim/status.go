@@ -6,31 +6,39 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
+	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/status"
 	"github.com/quorate/quorate/internal/operator/status/invariant"
 )
 
-// CheckStatus builds the statuses that the controllers write after a decision, and returns their conditions and the
+// CheckStatus builds the statuses that the controllers write after a decision, and returns their messages and the
 // first contradiction in them.
-func CheckStatus(desired state.Desired, o state.Observation, d decision.Decision) ([]metav1.Condition, error) {
+func CheckStatus(desired state.Desired, o state.Observation, d decision.Decision) ([]message.Message, error) {
 	view, now := status.View{Desired: desired, Observation: o, Decision: d}, metav1.Unix(1, 0)
 	if formed, ok := d.Action.(action.RecordFormed); ok { // The status is written after the action, with its cluster ID.
 		view.Observation.Record.ClusterID = formed.ClusterID
 	}
 	cluster := status.ForCluster(view, nil, now)
 	if err := invariant.CheckCluster(&cluster); err != nil || o.RestoreRequest == nil {
-		return cluster.Conditions, err
+		return readMessages(cluster.Conditions, cluster.Diagnoses), err
 	}
 	progress := plan.RestoreStatusOf(desired, o, d)
 	if !progress.Complete {
 		progress.Progress = new(plan.RestoreProgressOf(desired, o))
 	}
 	restore := status.ForRestore(&v1alpha1.EtcdRestore{}, nil, progress, now)
-	return append(cluster.Conditions, restore.Conditions...), invariant.CheckRestore(&restore, &cluster)
+	messages := append(readMessages(cluster.Conditions, cluster.Diagnoses), readMessages(restore.Conditions, restore.Diagnoses)...)
+	return messages, invariant.CheckRestore(&restore, &cluster)
+}
+
+func readMessages(conditions []metav1.Condition, diagnoses []v1alpha1.Diagnosis) []message.Message {
+	return list.Map(conditions, func(c metav1.Condition) message.Message { return diagnosis.Read(conditions, diagnoses, c.Type) })
 }
 
 // checkStatusOnce is CheckStatus for the operator's decision in this state. Building a status takes as long as

@@ -134,6 +134,7 @@ func (m *memberOverlay) overlayReport(n *node, r *memberapi.Report) {
 	case p.foundEmpty:
 		r.Volume.EmptyStarts, r.Volume.RestartWouldCount = 1, !p.justStarted
 	}
+	r.Advice = agentAdvice[r.Reason].Name
 	if n.authorizedID == foreignNumber {
 		r.Volume.Authorization.MemberID = v.foreignID
 	}

@@ -7,6 +7,8 @@ import (
 	"unicode"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/observe/classify"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -83,8 +85,23 @@ func parseProblem(value string) *state.Problem {
 	if !ok {
 		return nil
 	}
-	return &state.Problem{Reason: reason.Reason(reasonName), Message: message, Causes: classify.Scheduling(message)}
+	problemReason := reason.Reason(reasonName)
+	return &state.Problem{Reason: problemReason, Message: message, Causes: classify.Scheduling(message), Advice: []advice.Advice{problemAdvice[problemReason]}}
 }
+
+// problemAdvice and agentAdvice stand in for the advice of package observe and of the agent, which their own tests follow.
+var (
+	problemAdvice = map[reason.Reason]advice.Advice{
+		reason.QuotaExceeded: advice.RaiseResourceQuota, reason.PodRejected: advice.AllowRequest, reason.Unschedulable: advice.AddFittingNode,
+		reason.ImagePullFailed: advice.ProvideMemberImage, reason.NodeNotReady: advice.BringNodeBack, reason.NoStorageClass: advice.SetStorageClass,
+		reason.PodCrashLooping: advice.ReadCrashLog, reason.BackupMissing: advice.ShowEvents,
+	}
+	agentAdvice = map[memberapi.Reason]advice.Advice{
+		memberapi.ReasonCrashed: advice.RestartPod, memberapi.ReasonApplyCrashed: advice.RestartPod, memberapi.ReasonBadConfig: advice.CorrectSpec,
+		memberapi.ReasonCopiedVolume: advice.UseCopy, memberapi.ReasonNotAuthorized: advice.DiscardVolume, memberapi.ReasonNewerData: advice.ChangeVersion,
+		memberapi.ReasonUnknownVolumeFormat: advice.ReinstallQuorate, memberapi.ReasonVolumeUnusable: advice.CheckDisk,
+	}
+)
 
 // parseChanges parses a story's "spec.version 3.7.2 -> 3.7.3". An empty text is no change.
 func parseChanges(text string) state.Changes {

@@ -43,7 +43,7 @@ func (s *Story) originKeywords() keywords {
 func missingBackupSetter(source *state.BackupSource) func(string) {
 	return func(message string) {
 		if source.MissingInput = nil; message != "" {
-			source.MissingInput = &state.Problem{Reason: reason.BackupMissing, Message: message}
+			source.MissingInput = parseProblem(string(reason.BackupMissing) + ":" + message)
 		}
 	}
 }

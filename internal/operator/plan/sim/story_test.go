@@ -77,7 +77,7 @@ func (s *State) runUntil(t *testing.T, actionName string) string {
 				t.Fatalf("%s%s", out.String(), violation)
 			}
 			d := s.Decide(false)
-			return out.String() + fmt.Sprintf("%s %s/%s\n    %s\n", d.Outcome, d.Rule, d.Reason, d.Message)
+			return out.String() + fmt.Sprintf("%s %s/%s\n    %s\n", d.Outcome, d.Rule, d.Reason, d.Message.Explanation())
 		}
 		out.WriteString(summarizeDecision(*tr, *s))
 		*s = tr.target
