@@ -139,10 +139,11 @@ test-embedded: $(gotestsum) embedded-binaries embedded-images $(if $(RUN),bin/ku
 
 test-embedded: $(if $(findstring Chart,$(RUN))$(findstring Emergency,$(RUN)),bin/helm) $(if $(findstring ArgoCD,$(RUN)),bin/helm bin/.argocd/crds) $(if $(findstring K9s,$(RUN)),bin/k9s)
 test-embedded: $(if $(findstring Applications,$(RUN)),bin/.traefik/bin/traefik dist/weed dist/etcd3/package-lock.json patroni)
+test-embedded: $(if $(findstring ClientLibraries,$(RUN)),dist/etcd3/package-lock.json patroni)
 
 .PHONY: test-applications
 test-applications: ## Run Traefik, SeaweedFS, Patroni and other clients while the operator changes the cluster, on an embedded Kubernetes; needs root
-	@$(MAKE) test-embedded RUN=TestApplications
+	@$(MAKE) test-embedded RUN='TestApplications|TestClientLibraries'
 
 .PHONY: test-move
 test-move: ## Move a cluster between two embedded Kubernetes that share a store, and lose each side

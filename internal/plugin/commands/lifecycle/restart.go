@@ -28,8 +28,8 @@ func NewRestartCommand(sess *session.Session) *cobra.Command {
 		Use:   "restart [NAME]",
 		Short: "Restart all members, one at a time",
 		Long: `Restart all members in a rollout, one at a time and the leader last. The command sets spec.update.restartAfter and shows
-the progress. Approvals and the operator's limit on concurrent rollouts apply. Clients that retry failed requests are
-not affected.
+the progress. Approvals and the operator's limit on concurrent rollouts apply. Clients must retry failed requests and
+resume their watches.
 
 With --outdated, the command restarts every Ready cluster whose members lack the operator's member image, as after an
 upgrade of Quorate. It first waits until the operator has validated that image, and skips clusters that cannot use it.
