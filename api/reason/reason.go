@@ -1,7 +1,7 @@
 // Package reason declares the reasons in the conditions and Events of all of Quorate's kinds.
 // Programs compare these values. Messages are for people, and may change in any release.
 //
-// docs/conditions.md is generated from the comment of each constant. The text after "Next:" is the advice to the user.
+// docs/conditions.md is generated from the comment of each constant. The comment gives the meaning; advice is in status.diagnoses.
 // A reason that several kinds use is declared once, with a paragraph such as "For an EtcdBackup:" for each further meaning.
 package reason
 

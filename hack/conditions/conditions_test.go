@@ -12,6 +12,7 @@ import (
 	"testing/fstest"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 )
 
 const repoRoot = "../.."
@@ -97,6 +98,31 @@ func TestUndocumentedReason(t *testing.T) {
 	_, err := section{table: "a"}.readConstants(dir)
 	if err == nil || !strings.Contains(err.Error(), "ReasonB") {
 		t.Errorf("got %v, want an error that names ReasonB", err)
+	}
+}
+
+// TestEveryAdviceIsDocumented verifies that the page has each entry of the catalog once, with its command.
+func TestEveryAdviceIsDocumented(t *testing.T) {
+	var page bytes.Buffer
+	if err := renderAdvice(&page, repoRoot); err != nil {
+		t.Fatal(err)
+	}
+	for _, a := range advice.Catalog() {
+		if strings.Count(page.String(), "\n#### "+a.Name+"\n") != 1 || !strings.Contains(page.String(), a.In(advice.Scope{}).Command) {
+			t.Errorf("the page lacks %s: declare it once, in a var block of catalog_*.go, under its own name", a.Name)
+		}
+	}
+}
+
+func TestFormatAdvice(t *testing.T) {
+	a := advice.Advice{
+		Name: "Wipe", Text: "Set spec.a.b to <x>, or `spec.c`. This deletes *.", Command: "kubectl delete pvc NAME", DeletesData: true,
+		Link: "https://github.com/quorate/quorate/blob/main/docs/restore.md#during-a-move",
+	}
+	const want = "\n#### Wipe\n\n**Deletes data.** Set `spec.a.b` to &lt;x>, or `spec.c`. This deletes \\*. " +
+		"See [restore.md#during-a-move](restore.md#during-a-move).\n\n```sh\nkubectl delete pvc NAME\n```\n"
+	if got := formatAdvice(a); got != want {
+		t.Errorf("got %q", got)
 	}
 }
 

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -15,8 +14,9 @@ import (
 // constant is a condition type or a reason.
 type constant struct {
 	name, value, file, doc string
-	// meaning describes when the value appears, and advice is the user's next step. Both are Markdown.
-	meaning, advice string
+	// meaning describes when the value appears, in Markdown.
+	meaning string
+	advice  string
 }
 
 // parseConstants returns the string constants of the package in dir.
@@ -70,13 +70,11 @@ func parseFile(root, file string) ([]constant, error) {
 	return constants, nil
 }
 
-// parseParagraph reads the paragraph "label: meaning. Next: advice." of the comment, and reports whether it exists.
-// The advice is optional.
+// parseParagraph reads the paragraph "label: meaning." of the comment, and reports whether it exists.
 func (c *constant) parseParagraph(label string) bool {
 	for paragraph := range strings.SplitSeq(c.doc, "\n\n") {
 		if text, found := strings.CutPrefix(strings.Join(strings.Fields(paragraph), " "), label+": "); found {
-			meaning, advice, _ := strings.Cut(text, " Next: ")
-			c.meaning, c.advice = toMarkdown(meaning), toMarkdown(cmp.Or(advice, "None."))
+			c.meaning = toMarkdown(text)
 			return true
 		}
 	}

@@ -1,3 +1,3 @@
-// Command conditions generates docs/conditions.md from the comments of the constants for condition types and reasons.
-// Each comment has the form "Name: meaning. Next: advice."
+// Command conditions generates docs/conditions.md from the comments of the constants for condition types and reasons,
+// and from the catalog of package advice. Each comment of a constant has the form "Name: meaning."
 package main

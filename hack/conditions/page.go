@@ -71,7 +71,8 @@ func (s section) file() string {
 const introduction = `# Conditions and reasons
 
 ` + "`kubectl describe`" + ` shows the conditions of an object. Each has a reason, and a message that says what happens, why, and what to do.
-This page lists them all. ` + "`make generate`" + ` generates it from the code. For an introduction, see [observe.md](observe.md).
+This page lists all conditions, all reasons, and all [advice](#advice). ` + "`make generate`" + ` generates it from the code.
+For an introduction, see [observe.md](observe.md).
 `
 
 // renderPage returns the page for the checkout in the directory root.
@@ -89,19 +90,17 @@ func renderPage(root string) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
+		column := "Reason"
 		if s.table == "" {
-			out.WriteString("\n| Condition | Meaning |\n| --- | --- |\n")
-			for _, c := range constants {
-				fmt.Fprintf(&out, "| `%s` | %s |\n", c.value, c.meaning)
-			}
-			continue
+			column = "Condition"
 		}
-		out.WriteString("\n| Reason | Meaning | What to do |\n| --- | --- | --- |\n")
+		fmt.Fprintf(&out, "\n| %s | Meaning |\n| --- | --- |\n", column)
 		for _, c := range constants {
-			fmt.Fprintf(&out, "| `%s` | %s | %s |\n", c.value, c.meaning, c.advice)
+			fmt.Fprintf(&out, "| `%s` | %s |\n", c.value, c.meaning)
 		}
 	}
-	return out.Bytes(), nil
+	err := renderAdvice(&out, root)
+	return out.Bytes(), err
 }
 
 // readConstants returns the constants of the section, sorted by value so that readers can look them up. It returns an
@@ -115,7 +114,7 @@ func (s section) readConstants(root string) ([]constant, error) {
 	for _, c := range declared {
 		isOwn := c.file == s.file() && (s.table != "" || strings.HasPrefix(c.name, "Condition"))
 		if isOwn && !c.parseParagraph(c.name) {
-			return nil, fmt.Errorf("%s has no comment `// %s: ...` in %s: say when it appears, and after `Next:` what to do", c.name, c.name, c.file)
+			return nil, fmt.Errorf("%s has no comment `// %s: ...` in %s: say when it appears", c.name, c.name, c.file)
 		}
 		if isOwn || c.parseParagraph(s.label) {
 			constants = append(constants, c)

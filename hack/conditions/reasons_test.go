@@ -17,7 +17,8 @@ import (
 func TestReasonsAreConstants(t *testing.T) {
 	const page = "docs/conditions.md"
 	rows := map[string]int{}
-	for _, row := range regexp.MustCompile("(?m)^\\| `(\\w+)` \\| .+ \\| .+ \\|$").FindAllStringSubmatch(readFiles(t, page)[page], -1) {
+	tables := regexp.MustCompile(`(?m)^\| Reason \|.*\n(\|.*\n)+`).FindAllString(readFiles(t, page)[page], -1)
+	for _, row := range regexp.MustCompile("(?m)^\\| `(\\w+)` \\| .+ \\|$").FindAllStringSubmatch(strings.Join(tables, ""), -1) {
 		rows[row[1]]++
 	}
 	for _, c := range mustParseConstants(t, "api/reason") {
