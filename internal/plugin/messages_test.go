@@ -1,6 +1,7 @@
 package plugin
 
 import (
+	"errors"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -14,12 +15,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spf13/pflag"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
@@ -28,7 +32,7 @@ import (
 // advises an edit that the CRDs reject.
 func TestMessagesNameWhatExists(t *testing.T) {
 	var (
-		commandPattern = regexp.MustCompile(`kubectl quorate ([a-z][a-z-]*)((?: (?:--?[a-z][-a-z]*(?:=\S+)?|[%A-Z][\w\[\]]*|demo))*)`)
+		commandPattern = regexp.MustCompile(`kubectl quorate (?:-n \S+ )?([a-z][a-z-]*)((?: (?:--?[a-z][-a-z]*(?:=\S+)?|[%A-Z][\w\[\]]*|demo))*)`)
 		flagPattern    = regexp.MustCompile(` --([a-z-]+)`)
 		fieldPattern   = regexp.MustCompile(`(?:^|[^.\w])((?:spec|status)(?:\.[a-z]\w*)+)`)
 		editPattern    = regexp.MustCompile("(?i)\\b(?:set|correct|change|fix|raise|lower|remove) `?(spec[.\\w]*\\w)")
@@ -64,6 +68,43 @@ func TestMessagesNameWhatExists(t *testing.T) {
 			}
 		}
 	}
+}
+
+// TestAdviceCommands verifies that the plugin accepts each of its commands in the catalog, and that it adds the user's connection flags to
+// every call of kubectl, without a second namespace.
+func TestAdviceCommands(t *testing.T) {
+	flags := output.TargetFlags{Connection: output.FormatFlag("--context", "c"), Namespace: "prod"}
+	for _, a := range advice.Catalog() {
+		command := flags.AddToCommands(a.In(advice.Scope{Namespace: "prod", Cluster: "demo"}).Command)
+		for _, call := range strings.Split(command, "kubectl ")[1:] {
+			call, _, _ = strings.Cut(regexp.MustCompile(` (&&|\||>) `).Split(call, 2)[0], " -- ")
+			if strings.Count(call, "--context c ") != 1 || strings.Count(" "+call, " -n ") > 1 {
+				t.Errorf("%s: kubectl %s lacks the context, or has two namespaces", a.Name, call)
+			}
+			if args, isPlugin := strings.CutPrefix(call, "quorate "); isPlugin {
+				if err := checkArguments(strings.Fields(args)); err != nil {
+					t.Errorf("%s: kubectl %s: %v", a.Name, call, err)
+				}
+			}
+		}
+	}
+}
+
+// checkArguments checks the subcommand, the names of the flags and the number of arguments. Values may be placeholders.
+func checkArguments(args []string) error {
+	root := newRootCommand(session.New(genericiooptions.IOStreams{}))
+	cmd, args, err := root.Find(slices.DeleteFunc(args, func(arg string) bool { return arg == "FLAGS" }))
+	if err != nil || cmd == root {
+		return errors.New("there is no such command")
+	}
+	if cmd.DisableFlagParsing {
+		return nil
+	}
+	cmd.Flags().AddFlagSet(cmd.InheritedFlags())
+	if err := cmd.Flags().ParseAll(args, func(*pflag.Flag, string) error { return nil }); err != nil {
+		return err
+	}
+	return cmd.ValidateArgs(cmd.Flags().Args())
 }
 
 // hasField reports whether the JSON form of a type has a path such as spec.storage.size.

@@ -1,15 +1,16 @@
 package etcdcluster
 
 import (
-	"fmt"
-
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
 )
 
 // CheckNotPaused returns an exit.Stalled error if spec.paused is set, because waiting for the operator would never end.
@@ -23,7 +24,7 @@ func CheckNotPaused(c *v1alpha1.EtcdCluster) error {
 
 // UnpauseCommand returns the kubectl command line that clears spec.paused.
 func UnpauseCommand(c *v1alpha1.EtcdCluster) string {
-	return fmt.Sprintf(`kubectl patch etcd %s --type merge -p '{"spec":{"paused":false}}'`, c.Name)
+	return advice.Resume.In(advice.Scope{Namespace: c.Namespace, Cluster: c.Name}).Command
 }
 
 // CheckActive returns an exit.Stalled error if the cluster is hibernated or paused.
@@ -34,13 +35,13 @@ func CheckActive(c *v1alpha1.EtcdCluster) error {
 	return CheckNotPaused(c)
 }
 
-// FormatCondition returns "Reason: message", or "" if the condition is absent.
-func FormatCondition(conditions []metav1.Condition, conditionType string) string {
+// FormatCondition returns "Reason: cause" with any advice in further lines, or "" if the condition is absent.
+func FormatCondition(conditions []metav1.Condition, diagnoses []v1alpha1.Diagnosis, conditionType string) string {
 	c := meta.FindStatusCondition(conditions, conditionType)
 	if c == nil {
 		return ""
 	}
-	return c.Reason + ": " + c.Message
+	return c.Reason + ": " + output.FormatDiagnosis(diagnosis.ForDisplay(conditions, diagnoses, conditionType))
 }
 
 // FindTrueCondition returns the condition if its status is True, and nil otherwise.
@@ -54,7 +55,7 @@ func FindTrueCondition(conditions []metav1.Condition, conditionType string) *met
 // CheckNotStalled returns an exit.Stalled error with the operator's advice if the Stalled condition is True.
 func CheckNotStalled(c *v1alpha1.EtcdCluster) error {
 	if s := FindTrueCondition(c.Status.Conditions, v1alpha1.ConditionStalled); s != nil {
-		return exit.Errorf(exit.Stalled, "%s is stalled (%s): %s", c.Name, s.Reason, s.Message)
+		return exit.Errorf(exit.Stalled, "%s is stalled (%s): %s", c.Name, s.Reason, output.FormatDiagnosis(Diagnose(c, s.Type)))
 	}
 	return nil
 }
@@ -76,12 +77,9 @@ func HasLostQuorum(c *v1alpha1.EtcdCluster) bool {
 	return q != nil && q.Status == metav1.ConditionFalse && q.Reason == string(reason.QuorumLost)
 }
 
-// ConditionMessage returns the message of a condition for display, or "" if the condition is absent.
-func ConditionMessage(c *v1alpha1.EtcdCluster, conditionType string) string {
-	if condition := meta.FindStatusCondition(c.Status.Conditions, conditionType); condition != nil {
-		return condition.Message
-	}
-	return ""
+// Diagnose returns the cause and the advice of a condition for display. They are empty if the condition is absent.
+func Diagnose(c *v1alpha1.EtcdCluster, conditionType string) v1alpha1.Diagnosis {
+	return diagnosis.ForDisplay(c.Status.Conditions, c.Status.Diagnoses, conditionType)
 }
 
 // AgentProblem returns the reason of the MembersUpToDate condition if that is False, and "" otherwise.

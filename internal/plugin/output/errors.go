@@ -4,17 +4,23 @@ import (
 	"context"
 	"errors"
 	"net/url"
+	"regexp"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 )
 
+// strayPeriodPattern matches the period that a caller puts after an error which ends with the lines of FormatDiagnosis.
+var strayPeriodPattern = regexp.MustCompile(`(?m)^\.( |$)`)
+
 // FormatError returns the text of an error for the user, with advice for common errors from the API server.
 func FormatError(err error) string {
-	text := strings.TrimSuffix(err.Error(), ".")
+	text := strings.TrimSuffix(strayPeriodPattern.ReplaceAllString(err.Error(), ""), ".")
 	var urlErr *url.Error
 	switch {
+	case strings.HasSuffix(text, "\n"): // It ends with the operator's advice.
+		return strings.TrimSuffix(text, "\n")
 	case apierrors.IsForbidden(err), strings.Contains(text, "is forbidden: User"):
 		return text + ".\nYou do not have this permission. " + DocsURL("kubectl-quorate.md") +
 			" lists the permissions that each command needs. Ask your cluster administrator for them."

@@ -4,12 +4,15 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
 )
 
 var (
-	kubectlCommandPattern = regexp.MustCompile(`\bkubectl (-n \S+ )?(quorate|annotate|config|delete|describe|get|label|logs|patch|rollout|scale|taint|uncordon) `)
-	// clusterScopedPattern matches the start of a command on an object that has no namespace.
-	clusterScopedPattern = regexp.MustCompile(`^kubectl (uncordon|\w+ (nodes?|pv|storageclass(es)?))\b`)
+	kubectlCommandPattern = regexp.MustCompile(
+		`\bkubectl (-n \S+ [a-z-]+|quorate|annotate|apply|config|cordon|delete|describe|drain|get|label|logs|patch|rollout|scale|taint|uncordon) `)
+	// clusterScopedPattern matches the start of a command on an object that has no namespace, or whose manifest names it.
+	clusterScopedPattern = regexp.MustCompile(`^kubectl (apply|(un)?cordon|drain|\w+ (nodes?|pv|storageclass(es)?))\b`)
 	hasNamespacePattern  = regexp.MustCompile(`^kubectl (quorate (--\S+ \S+ )*)?-n `)
 	shellSafePattern     = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
 )
@@ -34,6 +37,15 @@ func (f TargetFlags) AddToCommands(text string) string {
 		text = text[:match[1]] + flags + text[match[1]:]
 	}
 	return text
+}
+
+// AddToAdvice returns a copy of the advice whose commands have the flags.
+func (f TargetFlags) AddToAdvice(all []v1alpha1.Advice) []v1alpha1.Advice {
+	all = slices.Clone(all)
+	for i, a := range all {
+		all[i].Command = f.AddToCommands(a.Command)
+	}
+	return all
 }
 
 // FormatFlag returns the flag with its shell-quoted value and a trailing space, or "" if the value is empty.

@@ -9,21 +9,23 @@ import (
 // LineWidth is the column at which text is wrapped, so that it fits a small terminal.
 const LineWidth = 100
 
+// labelWidth is the column at which the text of a paragraph begins.
+const labelWidth = 14
+
 // PrintParagraph prints a label and its text, wrapped at LineWidth. It prints nothing if the text is empty.
 func PrintParagraph(out io.Writer, label, text string) {
 	if text == "" {
 		return
 	}
-	const indent = 14
-	line := fmt.Sprintf("%-*s", indent, label)
-	if len(label) >= indent {
+	line := fmt.Sprintf("%-*s", labelWidth, label)
+	if len(label) >= labelWidth {
 		line = label + " "
 	}
 	lineHasWords := false
 	for _, word := range splitWords(text) {
 		if lineHasWords && len(line)+1+len(word) > LineWidth {
 			fmt.Fprintln(out, line)
-			line, lineHasWords = strings.Repeat(" ", indent), false
+			line, lineHasWords = strings.Repeat(" ", labelWidth), false
 		}
 		if lineHasWords {
 			line += " "

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -81,7 +82,7 @@ func (s *Session) WaitFor(ctx context.Context, w WaitOptions, detachMessage stri
 			progress = err.Error()
 		}
 		if progress != "" && progress != lastProgress && ctx.Err() == nil {
-			s.PrintLinef(s.Out, "%s  %s", time.Now().Format(time.TimeOnly), progress)
+			s.printProgress(progress, lastProgress)
 			lastProgress = progress
 		}
 		if done {
@@ -91,6 +92,14 @@ func (s *Session) WaitFor(ctx context.Context, w WaitOptions, detachMessage stri
 			return err
 		}
 	}
+}
+
+// printProgress leaves out the lines after the first if they are the previous ones, because a cause changes more often than its advice.
+func (s *Session) printProgress(progress, previous string) {
+	if line, advice, _ := strings.Cut(progress, "\n"); strings.HasSuffix(previous, "\n"+advice) {
+		progress = line
+	}
+	s.PrintLinef(s.Out, "%s  %s", time.Now().Format(time.TimeOnly), strings.TrimSuffix(progress, "\n"))
 }
 
 // sleepUntilNextPoll waits for the interval. It returns an error with detachMessage on timeout or Ctrl-C.
@@ -139,7 +148,7 @@ func (s *Session) WaitForCluster(
 		if !done && err == nil {
 			err = etcdcluster.CheckNotPaused(c)
 		}
-		return line.Format(etcdcluster.FormatCondition(c.Status.Conditions, v1alpha1.ConditionReady), c.Status.Progress), done, err
+		return line.Format(etcdcluster.FormatCondition(c.Status.Conditions, c.Status.Diagnoses, v1alpha1.ConditionReady), c.Status.Progress), done, err
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"regexp"
 	"strings"
@@ -80,4 +81,16 @@ func TestPausedMeanwhile(t *testing.T) {
 	waitOptions := session.WaitOptions{Wait: true, Timeout: time.Minute}
 	err := sess.WaitForCluster(t.Context(), waitOptions, c, "", func(*v1alpha1.EtcdCluster) (bool, error) { return false, nil })
 	plugintest.RequireExitCode(t, err, exit.Stalled, "spec.paused")
+}
+
+// TestWaitPrintsAdviceOnce verifies that advice is not repeated while only its cause changes.
+func TestWaitPrintsAdviceOnce(t *testing.T) {
+	sess, steps := plugintest.NewSession(t, nil), []string{"one\nadvice\n", "two\nadvice\n", "three\nother\n", "four"}
+	plugintest.Must(t, sess.WaitFor(t.Context(), session.WaitOptions{Wait: true, Interval: 1}, "", func(context.Context) (progress string, done bool, _ error) {
+		progress, steps = steps[0], steps[1:]
+		return progress, len(steps) == 0, nil
+	}))
+	if got := timestampPattern.ReplaceAllString(fmt.Sprint(sess.Out), ""); got != "one\nadvice\ntwo\nthree\nother\nfour\n" {
+		t.Errorf("got %q", got)
+	}
 }

@@ -20,7 +20,9 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/storeref"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
@@ -116,14 +118,15 @@ func IsComplete(b *v1alpha1.EtcdBackup) bool {
 	return meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
 }
 
-// CheckCanStart returns an error if a backup cannot start until the user corrects its store or Secret.
+// CheckCanStart returns an error if a backup cannot start until the user corrects its store or Secret. The caller deletes such a backup.
 func CheckCanStart(b *v1alpha1.EtcdBackup) error {
 	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
 	rejections := []reason.Reason{reason.MembersVolume, reason.StoreVolumeMissing, reason.SecretInvalid, reason.StoreNotFound, reason.StoreReadOnly}
 	if c == nil || c.Status == metav1.ConditionTrue || !slices.Contains(rejections, reason.Reason(c.Reason)) {
 		return nil
 	}
-	return exit.Errorf(exit.Stalled, "the backup cannot start (%s): %s", c.Reason, c.Message)
+	d := output.WithoutCommandsOn("etcdbackup."+v1alpha1.GroupVersion.Group+" "+b.Name, diagnosis.ForDisplay(b.Status.Conditions, b.Status.Diagnoses, c.Type))
+	return exit.Errorf(exit.Stalled, "the backup cannot start (%s): %s", c.Reason, output.FormatDiagnosis(d))
 }
 
 // IsDeleting reports whether a backup or its data is being deleted.

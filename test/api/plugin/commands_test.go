@@ -11,6 +11,8 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/plugin/plugintest"
 )
 
 // TestPluginApprove verifies that approve fails if no restart is pending, and that --all approves each pending restart
@@ -24,6 +26,9 @@ func TestPluginApprove(t *testing.T) {
 		setCondition(o, v1alpha1.ConditionReady, metav1.ConditionFalse, "AwaitingApproval", member+" must restart")
 		setCondition(o, v1alpha1.ConditionStalled, metav1.ConditionTrue, "AwaitingApproval", member+" must restart")
 		o.Status.PendingApproval = &v1alpha1.PendingApproval{Member: member, Change: "0a1b", Value: member + "@0a1b"}
+		o.Status.Diagnoses = plugintest.Advise(o.Status.Conditions, map[string][]advice.Advice{
+			v1alpha1.ConditionStalled: {{Name: "Approve", Text: "Approve it.", Command: "kubectl quorate -n " + o.Namespace + " approve demo"}},
+		})
 	}
 	c.updateStatus(func(o *v1alpha1.EtcdCluster) { requestApproval(o, "demo-2") })
 	assertContains(t, user.run(3, "", "status"), "AwaitingApproval (stalled)", user.suggestedCommand("approve demo"))

@@ -73,9 +73,10 @@ func (p *plan) adoptOnceFound(ctx context.Context, sess *session.Session, b *v1a
 	return sess.WaitForObject(ctx, b, session.WaitOptions{Wait: true, Timeout: timeout}, resumeAdvice, func(ctx context.Context) (string, bool, error) {
 		switch failed, found := etcdcluster.FindTrueCondition(b.Status.Conditions, v1alpha1.ConditionFailed), storejob.EntryOf(b); {
 		case failed != nil:
-			return "", false, exit.Errorf(exit.Failed, "EtcdBackup %s failed, and is not adopted: %s\n%s", b.Name, failed.Message, resumeAdvice)
+			cause := etcdcluster.FormatCondition(b.Status.Conditions, b.Status.Diagnoses, failed.Type)
+			return "", false, exit.Errorf(exit.Failed, "EtcdBackup %s failed, and is not adopted. %s\n%s", b.Name, cause, resumeAdvice)
 		case !storejob.IsComplete(b):
-			return etcdcluster.FormatCondition(b.Status.Conditions, v1alpha1.ConditionComplete), false, nil
+			return etcdcluster.FormatCondition(b.Status.Conditions, b.Status.Diagnoses, v1alpha1.ConditionComplete), false, nil
 		case !p.standsFor(b, e), storejob.IsDeleting(b), found.CreatedAt.Unix() != e.CreatedAt.Unix(), string(b.Status.Verified) != string(e.Verification):
 			return "", false, exit.Errorf(exit.Failed, "EtcdBackup %s differs from the preview, and is not adopted. Delete that object. %s", b.Name, resumeAdvice)
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
@@ -159,7 +160,8 @@ func waitForBackup(ctx context.Context, sess *session.Session, w session.WaitOpt
 	var rejection error
 	err := sess.WaitForObject(ctx, b, w, "The backup continues in the background: kubectl get etcdbackup "+b.Name, func(context.Context) (string, bool, error) {
 		if failed := etcdcluster.FindTrueCondition(b.Status.Conditions, v1alpha1.ConditionFailed); failed != nil {
-			return "", false, exit.Errorf(exit.Failed, "EtcdBackup %s failed (%s): %s", b.Name, failed.Reason, failed.Message)
+			d := diagnosis.ForDisplay(b.Status.Conditions, b.Status.Diagnoses, failed.Type)
+			return "", false, exit.Errorf(exit.Failed, "EtcdBackup %s failed (%s): %s", b.Name, failed.Reason, output.FormatDiagnosis(d))
 		}
 		if rejection = storejob.CheckCanStart(b); rejection != nil {
 			return "", true, nil
@@ -167,7 +169,7 @@ func waitForBackup(ctx context.Context, sess *session.Session, w session.WaitOpt
 		if c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete); c != nil && c.Reason == string(reason.QuorumLost) {
 			return "", false, newNoQuorumError(b.Spec.ClusterName) // The condition advises an edit of the object that the command deletes.
 		}
-		progress := line.Format(etcdcluster.FormatCondition(b.Status.Conditions, v1alpha1.ConditionComplete), b.Status.Progress)
+		progress := line.Format(etcdcluster.FormatCondition(b.Status.Conditions, b.Status.Diagnoses, v1alpha1.ConditionComplete), b.Status.Progress)
 		return cmp.Or(progress, session.UnobservedHint(start)), storejob.IsComplete(b), nil
 	})
 	if exit.Code(err) == exit.Stalled {
@@ -182,7 +184,7 @@ func waitForBackup(ctx context.Context, sess *session.Session, w session.WaitOpt
 	if err := sess.DeleteByUID(ctx, b); err != nil {
 		return exit.Errorf(exit.Stalled, "%w\nEtcdBackup %s could not be deleted (%w). Delete it with `kubectl delete etcdbackup %s`", rejection, b.Name, err, b.Name)
 	}
-	return exit.Errorf(exit.Stalled, "%w\nNothing was written, and EtcdBackup %s was deleted. Fix the cause, then run this command again", rejection, b.Name)
+	return exit.Errorf(exit.Stalled, "%w\nNothing was written, and EtcdBackup %s was deleted. To try again, repeat this command", rejection, b.Name)
 }
 
 // chooseTemplate returns the spec of a new backup, with the settings of a schedule of the source, else of its last complete

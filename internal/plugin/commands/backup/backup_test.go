@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -38,12 +39,18 @@ func TestBackupCommandRefused(t *testing.T) {
 			sess := plugintest.NewSession(t, func(_ client.Client, o client.Object) {
 				b := o.(*v1alpha1.EtcdBackup)
 				b.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, reason, "It is refused.")}
+				b.Status.Diagnoses = plugintest.Advise(b.Status.Conditions, map[string][]advice.Advice{v1alpha1.ConditionComplete: {
+					advice.Wake, {Name: "Edit", Text: "Edit it.", Command: "kubectl edit etcdbackup.etcd.quorate.dev " + b.Name},
+				}})
 				if started {
 					b.Status.StartTime = &metav1.Time{Time: time.Now()}
 				}
 			}, c, plugintest.NewStore("main"))
 			err := runBackup(t.Context(), sess, c, backupOptions{}, session.WaitOptions{Wait: true})
-			plugintest.RequireExitCode(t, err, exit.Stalled, reason, "It is refused")
+			plugintest.RequireExitCode(t, err, exit.Stalled, reason, "It is refused.\nNext step", "  kubectl -n prod patch etcdcluster", "Edit it.")
+			if strings.Contains(err.Error(), "kubectl edit") {
+				t.Errorf("a command names the backup that is deleted: %v", err)
+			}
 			if exists := plugintest.CountObjects(t, sess, &v1alpha1.EtcdBackupList{}) > 0; exists != started {
 				t.Errorf("%s, started %v: the EtcdBackup exists: %v", reason, started, exists)
 			}

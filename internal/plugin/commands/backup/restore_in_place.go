@@ -10,9 +10,11 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 	"github.com/quorate/quorate/internal/plugin/storejob"
 )
@@ -85,12 +87,21 @@ func startRestore(ctx context.Context, sess *session.Session, r *v1alpha1.EtcdRe
 	return checkNoEarlierRestore(ctx, sess, r)
 }
 
-func checkRestoreNotStalled(r *v1alpha1.EtcdRestore) error {
+// checkRestoreNotStalled returns an exit.Stalled error if r waits for the user. isDeleted is true if r is gone when the user reads it.
+func checkRestoreNotStalled(r *v1alpha1.EtcdRestore, isDeleted bool) error {
 	if c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete); c != nil && c.Reason == string(reason.WaitingForOtherRestore) {
-		return exit.Errorf(exit.Stalled, "the restore cannot start: %s", c.Message)
+		return exit.Errorf(exit.Stalled, "the restore cannot start: %s", explainRestore(r, c.Type, isDeleted))
 	}
 	if s := etcdcluster.FindTrueCondition(r.Status.Conditions, v1alpha1.ConditionStalled); s != nil {
-		return exit.Errorf(exit.Stalled, "the restore cannot continue (%s): %s", s.Reason, s.Message)
+		return exit.Errorf(exit.Stalled, "the restore cannot continue (%s): %s", s.Reason, explainRestore(r, s.Type, isDeleted))
 	}
 	return nil
+}
+
+func explainRestore(r *v1alpha1.EtcdRestore, conditionType string, isDeleted bool) string {
+	d := diagnosis.ForDisplay(r.Status.Conditions, r.Status.Diagnoses, conditionType)
+	if isDeleted {
+		d = output.WithoutCommandsOn(r.Name, d)
+	}
+	return output.FormatDiagnosis(d)
 }

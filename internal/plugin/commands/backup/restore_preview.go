@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -61,13 +62,13 @@ func previewRestore(ctx context.Context, sess *session.Session, r *v1alpha1.Etcd
 		case c == nil || r.Status.ObservedGeneration < r.Generation:
 			return session.UnobservedHint(start), false, nil
 		case c.Reason == string(reason.DryRun):
-			description = c.Message
+			description = diagnosis.ForDisplay(r.Status.Conditions, r.Status.Diagnoses, c.Type).Cause // This command follows the advice.
 			return "", true, nil
 		case c.Reason == string(reason.DryRunBlocked): // The operator repeats a blocked dry run, and the wait ends only if this lasts.
 			elapsed := time.Since(start).Round(time.Second)
-			return "", false, exit.Errorf(exit.Stalled, "the dry run is still blocked after %s, so nothing was done. %s", elapsed, c.Message)
+			return "", false, exit.Errorf(exit.Stalled, "the dry run is still blocked after %s, so nothing was done. %s", elapsed, explainRestore(r, c.Type, true))
 		default:
-			return c.Reason + ": " + c.Message, false, checkRestoreNotStalled(r)
+			return c.Reason + ": " + explainRestore(r, c.Type, true), false, checkRestoreNotStalled(r, true)
 		}
 	})
 	return description, err

@@ -45,7 +45,7 @@ func waitForRestore(ctx context.Context, sess *session.Session, w session.WaitOp
 		if r.Status.ObservedGeneration < r.Generation {
 			return session.UnobservedHint(start), false, nil
 		}
-		return progress.update(r, time.Now()), meta.IsStatusConditionTrue(r.Status.Conditions, v1alpha1.ConditionComplete), checkRestoreNotStalled(r)
+		return progress.update(r, time.Now()), meta.IsStatusConditionTrue(r.Status.Conditions, v1alpha1.ConditionComplete), checkRestoreNotStalled(r, false)
 	})
 }
 
@@ -84,5 +84,5 @@ func (p *restoreProgress) update(r *v1alpha1.EtcdRestore, now time.Time) string 
 		return ""
 	}
 	p.explanations++
-	return etcdcluster.FormatCondition(r.Status.Conditions, v1alpha1.ConditionComplete)
+	return etcdcluster.FormatCondition(r.Status.Conditions, r.Status.Diagnoses, v1alpha1.ConditionComplete)
 }

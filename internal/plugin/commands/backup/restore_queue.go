@@ -25,8 +25,9 @@ func checkNoEarlierRestore(ctx context.Context, sess *session.Session, r *v1alph
 			continue
 		}
 		detail := ""
-		if progress := etcdcluster.FormatCondition(other.Status.Conditions, v1alpha1.ConditionComplete); progress != "" {
-			detail = fmt.Sprintf(" (%s)", strings.TrimSuffix(progress, "."))
+		if progress := etcdcluster.FormatCondition(other.Status.Conditions, other.Status.Diagnoses, v1alpha1.ConditionComplete); progress != "" {
+			cause, _, _ := strings.Cut(progress, "\n")
+			detail = fmt.Sprintf(" (%s)", strings.TrimSuffix(cause, "."))
 		}
 		return exit.Errorf(exit.Stalled, "EtcdRestore %s of %s has not finished%s, and only one restore can replace a timeline. "+
 			"Nothing was changed. Wait for it to finish, or cancel it with `kubectl delete etcdrestore %s`",
@@ -67,6 +68,9 @@ func cancelRestore(ctx context.Context, sess *session.Session, r *v1alpha1.EtcdR
 		return exit.Errorf(exit.Code(cause), "%s.\nEtcdRestore %s still exists and may replace the data later (%w). "+
 			"To prevent that, run `kubectl delete etcdrestore %s`", text, r.Name, err, r.Name)
 	}
+	if stalled := checkRestoreNotStalled(r, true); stalled != nil {
+		text = strings.TrimSuffix(stalled.Error(), ".")
+	}
 	return exit.Errorf(exit.Code(cause), "%s.\nEtcdRestore %s was deleted, and nothing was changed. "+
-		"The restore does not begin by itself: fix the cause, then run this command again", text, r.Name)
+		"The restore does not begin by itself. To try again, repeat this command", text, r.Name)
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/backup/storeref"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
@@ -353,4 +354,23 @@ func TestRestoreOfExternalEtcd(t *testing.T) {
 		"{storeName: main, clusterName: external.kube, clusterNamespace: old, storedName: NAME.UID}")
 	plugintest.Must(t, explain(storejob.Request{Backup: "first"}, "typo"))
 	plugintest.Must(t, explain(storejob.Request{Backup: "gone"}))
+}
+
+// TestStalledRestoreShowsAdvice verifies that a restore that the command deletes leaves no command that names it.
+func TestStalledRestoreShowsAdvice(t *testing.T) {
+	for _, hasStarted := range []bool{false, true} {
+		c, r := newFormedCluster(), newRestore("back", "RestoreFailed", metav1.ConditionFalse)
+		r.UID, r.Status.Conditions = "r1", append(r.Status.Conditions, plugintest.NewCondition("Stalled", "True", "RestoreFailed", "It failed."))
+		r.Status.Diagnoses = plugintest.Advise(r.Status.Conditions, map[string][]advice.Advice{"Stalled": {
+			advice.Wake, {Name: "Retry", Text: "Retry.", Command: "kubectl delete job back-verify"},
+		}})
+		if hasStarted {
+			c.Status.Record.Restore = &v1alpha1.RestoreRecord{UID: "r1"}
+		}
+		err := cancelRestore(t.Context(), plugintest.NewSession(t, nil, c, r), r, checkRestoreNotStalled(r, false))
+		plugintest.RequireExitCode(t, err, exit.Stalled, "It failed.\nNext step", `{"hibernated":false}}'`+"\n")
+		if strings.Contains(err.Error(), "back-verify") != hasStarted {
+			t.Errorf("started %v: %v", hasStarted, err)
+		}
+	}
 }

@@ -295,7 +295,7 @@ func (m *move) waitForPhase(ctx context.Context, phase v1alpha1.MovePhase, timeo
 		case v1alpha1.MoveStarting:
 			progress = "Starting the members on the copy."
 		case "", v1alpha1.MovePreparing:
-			progress = etcdcluster.FormatCondition(m.target.Status.Conditions, v1alpha1.ConditionReady)
+			progress = etcdcluster.FormatCondition(m.target.Status.Conditions, m.target.Status.Diagnoses, v1alpha1.ConditionReady)
 		}
 		return progress, false, cmp.Or(etcdcluster.CheckNotPaused(m.target), etcdcluster.CheckNotStalled(m.target))
 	})

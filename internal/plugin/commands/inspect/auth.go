@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/access"
+	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
@@ -31,15 +32,15 @@ type UserSummary struct {
 	Reason string `json:"reason"`
 }
 
-// summarizeAuth returns nil if Quorate does not manage the cluster's authentication.
+// summarizeAuth returns nil if Quorate does not manage the cluster's authentication, and reports no problem with it.
 func summarizeAuth(c *v1alpha1.EtcdCluster) *AuthSummary {
-	if !c.Spec.Auth.IsManaged() {
+	if !c.Spec.Auth.IsManaged() && !meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionAuthReady) {
 		return nil
 	}
 	s := &AuthSummary{Enabled: c.Status.Auth != nil && c.Status.Auth.Enabled}
 	switch condition := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionAuthReady); {
 	case condition != nil && condition.Status != metav1.ConditionTrue:
-		s.Message = condition.Reason + ": " + condition.Message
+		s.Message = condition.Reason + ": " + etcdcluster.Diagnose(c, condition.Type).Cause
 	case condition == nil || condition.ObservedGeneration != c.Generation:
 		s.Message = "Not reported for the current spec yet."
 	case !s.Enabled:

@@ -19,6 +19,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -36,18 +37,21 @@ type BackupSummary struct {
 	Problem bool   `json:"problem"`
 	Reason  string `json:"reason"`
 	Message string `json:"message"`
+	// Advice has the user's target flags in its commands.
+	Advice []v1alpha1.Advice `json:"advice,omitempty"`
 }
 
 // newBackupSummary describes an object by a condition, which may be nil. The status bad is a problem.
-func newBackupSummary(kind string, o client.Object, subject string, c *metav1.Condition, bad metav1.ConditionStatus) BackupSummary {
+func newBackupSummary(kind string, o client.Object, subject string, c *metav1.Condition, bad metav1.ConditionStatus, all []v1alpha1.Diagnosis) BackupSummary {
 	c = cmp.Or(c, &metav1.Condition{Reason: "NotSeen", Message: "The operator has not reconciled it yet."})
-	return BackupSummary{kind, o.GetName(), o.GetNamespace(), subject, c.Status == bad, c.Reason, c.Message}
+	d := diagnosis.ForDisplay([]metav1.Condition{*c}, all, c.Type)
+	return BackupSummary{kind, o.GetName(), o.GetNamespace(), subject, c.Status == bad, c.Reason, d.Cause, d.Advice}
 }
 
 func summarizeStore(s *v1alpha1.EtcdBackupStore) BackupSummary {
 	conds := s.Status.Conditions
 	ready := cmp.Or(meta.FindStatusCondition(conds, v1alpha1.ConditionReady), meta.FindStatusCondition(conds, v1alpha1.ConditionStoreChecked))
-	summary := newBackupSummary(v1alpha1.KindEtcdBackupStore, s, s.Spec.URL, ready, metav1.ConditionFalse)
+	summary := newBackupSummary(v1alpha1.KindEtcdBackupStore, s, s.Spec.URL, ready, metav1.ConditionFalse, s.Status.Diagnoses)
 	summary.Problem = summary.Problem && summary.Reason != string(reason.Checking) && summary.Reason != string(reason.NotUsed)
 	return summary
 }
@@ -57,17 +61,17 @@ func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule) BackupSummary {
 	if meta.IsStatusConditionFalse(s.Status.Conditions, v1alpha1.ConditionDrillSucceeded) && (c == nil || c.Status != metav1.ConditionFalse) {
 		c = meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionDrillSucceeded)
 	}
-	return newBackupSummary(v1alpha1.KindEtcdBackupSchedule, s, s.Spec.SourceName(), c, metav1.ConditionFalse)
+	return newBackupSummary(v1alpha1.KindEtcdBackupSchedule, s, s.Spec.SourceName(), c, metav1.ConditionFalse, s.Status.Diagnoses)
 }
 
 func summarizeBackup(b *v1alpha1.EtcdBackup) BackupSummary {
 	for _, conditionType := range []string{v1alpha1.ConditionFailed, v1alpha1.ConditionStalled} {
 		if c := etcdcluster.FindTrueCondition(b.Status.Conditions, conditionType); c != nil {
-			return newBackupSummary(v1alpha1.KindEtcdBackup, b, b.Spec.SourceName(), c, metav1.ConditionTrue)
+			return newBackupSummary(v1alpha1.KindEtcdBackup, b, b.Spec.SourceName(), c, metav1.ConditionTrue, b.Status.Diagnoses)
 		}
 	}
 	complete := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
-	summary := newBackupSummary(v1alpha1.KindEtcdBackup, b, b.Spec.SourceName(), complete, metav1.ConditionFalse)
+	summary := newBackupSummary(v1alpha1.KindEtcdBackup, b, b.Spec.SourceName(), complete, metav1.ConditionFalse, b.Status.Diagnoses)
 	summary.Problem = false // It is complete or still runs.
 	return summary
 }
@@ -104,6 +108,9 @@ func listBackupSummaries(ctx context.Context, sess *session.Session, namespace s
 			summaries = append(summaries, summarizeBackup(b))
 		}
 	}
+	for i, s := range summaries {
+		summaries[i].Advice = sess.TargetFlags().AddToAdvice(s.Advice)
+	}
 	slices.SortFunc(summaries, func(a, b BackupSummary) int { return slices.Compare(a.sortKey(), b.sortKey()) })
 	return summaries, err
 }
@@ -119,9 +126,10 @@ func summarizeStoresOf(ctx context.Context, sess *session.Session, source string
 		return nil // A user who may not list these objects still gets the rest of the status.
 	}
 	for _, name := range inv.StoresToRead(source) {
-		s := BackupSummary{v1alpha1.KindEtcdBackupStore, name, inv.Namespace, "", true, string(reason.StoreNotFound), "Create it, or correct storeName."}
+		s := BackupSummary{v1alpha1.KindEtcdBackupStore, name, inv.Namespace, "", true, string(reason.StoreNotFound), "Create it, or correct storeName.", nil}
 		if store, err := inv.Store(name); err == nil {
 			s = summarizeStore(store)
+			s.Advice = sess.TargetFlags().AddToAdvice(s.Advice)
 		}
 		summaries = append(summaries, s)
 	}
@@ -142,19 +150,27 @@ func showExternal(ctx context.Context, sess *session.Session, out io.Writer, sou
 		return format.Print(out, summaries)
 	}
 	fmt.Fprintf(out, "%s in namespace %s is an etcd that Quorate only backs up.\n\n", source, sess.Namespace)
+	var shown diagnosis.Shown
 	for _, s := range summaries {
-		s.print(out, sess.TargetFlags())
+		s.print(out, sess.TargetFlags(), &shown)
 	}
 	return nil
 }
 
-func (s BackupSummary) print(out io.Writer, flags output.TargetFlags) {
+func (s BackupSummary) asTopic() topic {
 	name := s.Name
 	if s.Subject != "" {
 		name += " (" + s.Subject + ")"
 	}
 	label := cmp.Or(strings.TrimPrefix(s.Kind, v1alpha1.KindEtcdBackup), "Backup")
-	output.PrintParagraph(out, label, flags.AddToCommands(fmt.Sprintf("%s: %s. %s", name, s.Reason, s.Message)))
+	return topic{label, fmt.Sprintf("%s: %s. %s", name, s.Reason, s.Message), s.Advice, s.Problem}
+}
+
+// print leaves out the advice that was shown before: a schedule repeats that of its store.
+func (s BackupSummary) print(out io.Writer, flags output.TargetFlags, shown *diagnosis.Shown) {
+	t := s.asTopic()
+	t.text, t.advice = flags.AddToCommands(t.text), shown.Add(t.advice)
+	t.print(out, "Next step")
 }
 
 // printBackupTable prints one row for each object, and explains the first problems. A long table omits the healthy objects, so
@@ -175,26 +191,14 @@ func printBackupTable(out io.Writer, summaries []BackupSummary, flags output.Tar
 		printRow(s.Namespace, strings.ToLower(s.Kind)+"/"+s.Name, s.Subject, yesNo(s.Problem), s.Reason)
 	}
 	_ = table.Flush()
+	var shown diagnosis.Shown
 	for _, s := range summaries[:min(len(summaries), maxExplained)] {
 		if showNamespace {
 			s.Name, flags.Namespace = s.Namespace+"/"+s.Name, s.Namespace
 		}
 		if s.Problem {
 			fmt.Fprintln(out)
-			s.print(out, flags)
+			s.print(out, flags, &shown)
 		}
 	}
-}
-
-// suggestBackupStep returns the next step for a reason of the condition BackupHealthy.
-func suggestBackupStep(cluster, problem string) string {
-	switch reason.Reason(problem) {
-	case reason.RecoveryBroken:
-		return "After a disaster, spec.bootstrap would not restore the newest backup. Fix the cause that Backups names. " +
-			"To see what it would restore: kubectl quorate backups " + cluster
-	case reason.DescendantFound:
-		return "A cluster that was restored from this one writes among its backups. Follow the advice in Backups. " +
-			"To see both timelines: kubectl quorate backups " + cluster
-	}
-	return "Fix the cause that Backups names. " + output.DocsURL("conditions.md") + " explains " + problem + "."
 }

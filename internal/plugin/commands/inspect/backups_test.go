@@ -11,11 +11,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
+
+var createSecret = advice.Advice{Name: "CreateSecret", Text: "Create the Secret.", Command: "kubectl -n {namespace} create secret generic s3"}
 
 func newBackupSession(t *testing.T, objects ...client.Object) *session.Session {
 	good, bad, s, b := plugintest.NewStore("good"), plugintest.NewStore("bad"), &v1alpha1.EtcdBackupSchedule{}, &v1alpha1.EtcdBackup{}
@@ -23,6 +26,8 @@ func newBackupSession(t *testing.T, objects ...client.Object) *session.Session {
 	bad.Status.Conditions = []metav1.Condition{plugintest.NewCondition("Ready", "False", "SecretInvalid", "There is no Secret s3.")}
 	s.Name, s.Spec.External, s.Spec.StoreName = "hourly", &v1alpha1.ExternalEtcd{SecretName: "kube"}, "bad"
 	s.Status.Conditions = []metav1.Condition{plugintest.NewCondition("Healthy", "False", "BackupBlocked", "No backup can start.")}
+	bad.Status.Diagnoses = plugintest.Advise(bad.Status.Conditions, map[string][]advice.Advice{"Ready": {createSecret}})
+	s.Status.Diagnoses = plugintest.Advise(s.Status.Conditions, map[string][]advice.Advice{"Healthy": {createSecret}})
 	s.Status.LastSuccessfulTime = new(metav1.Now())
 	b.Name, b.Spec.External = "manual", &v1alpha1.ExternalEtcd{SecretName: "legacy"}
 	b.Status.Conditions = []metav1.Condition{plugintest.NewCondition("Failed", "True", "Unreachable", "etcd does not answer.")}
@@ -33,8 +38,8 @@ func newBackupSession(t *testing.T, objects ...client.Object) *session.Session {
 
 func TestProblemsCoverStoresAndExternalBackups(t *testing.T) {
 	for format, want := range map[output.Format][]string{
-		output.Text: {"etcdbackupstore/bad", "There is no Secret s3.", "hourly external.kube yes BackupBlocked", "manual external.legacy yes"},
-		output.JSON: {`"kind": "EtcdBackupStore"`, `"name": "hourly"`},
+		output.Text: {"etcdbackupstore/bad", "no Secret s3.", "create secret", "hourly external.kube yes BackupBlocked", "manual external.legacy yes"},
+		output.JSON: {`"kind": "EtcdBackupStore"`, `"name": "hourly"`, `"command": "kubectl -n prod create`},
 	} {
 		sess := newBackupSession(t)
 		plugintest.Must(t, showClusters(t.Context(), sess, listOptions{allNamespaces: true, onlyProblems: true}, format))
@@ -52,25 +57,25 @@ func TestStatusOfExternalEtcd(t *testing.T) {
 	plugintest.RequireExitCode(t, showExternal(t.Context(), sess, sess.Out, "external.nope", output.Text), exit.Failed, "no schedule")
 }
 
-func TestStatusExplainsRecoveryAndStores(t *testing.T) {
-	for _, test := range []struct{ store, status, reason, want string }{
-		{"good", "False", "RecoveryBroken", "To see what it would restore: kubectl quorate backups demo"},
-		{"good", "False", "DescendantFound", "restored from this one"},
-		{"good", "Unknown", "CheckingRecovery", "Wait: a Job checks"},
-		{"bad", "True", "BackupRecent", "Fix the cause that Store names"},
-		{"gone", "True", "BackupRecent", "Store gone: StoreNotFound"},
+// TestStatusExplainsStores verifies that a failing store gives the next step, and that the backups do not repeat its advice.
+func TestStatusExplainsStores(t *testing.T) {
+	for store, want := range map[string]string{
+		"bad":  "Store bad (s3://bad): SecretInvalid. There is no Secret s3. Next step Create the Secret. kubectl -n prod create secret generic s3 Quorum",
+		"gone": "Store gone: StoreNotFound",
 	} {
 		c := plugintest.NewCluster("")
-		c.Spec.StoreName, c.Status.ObservedGeneration = test.store, 1
+		c.Spec.StoreName, c.Status.ObservedGeneration = store, 1
 		c.Status.Conditions = []metav1.Condition{
-			plugintest.NewCondition("Ready", "True", "Steady", ""),
-			plugintest.NewCondition("BackupHealthy", metav1.ConditionStatus(test.status), test.reason, "A message."),
+			plugintest.NewCondition("Ready", "True", "Steady", "3 of 3 voters are healthy."),
+			plugintest.NewCondition("BackupHealthy", "False", "BackupBlocked", "No backup can start."),
 		}
+		c.Status.Diagnoses = plugintest.Advise(c.Status.Conditions, map[string][]advice.Advice{"BackupHealthy": {createSecret}})
 		sess := newBackupSession(t, c)
-		s := summarize(c)
-		s.addRelatedObjects(t.Context(), sess, c)
-		s.print(sess.Out)
-		plugintest.RequireOutput(t, sess, test.want)
+		plugintest.Must(t, showCluster(t.Context(), sess, []string{c.Name}, output.Text, false))
+		plugintest.RequireOutput(t, sess, want, "Backups No backup can start.")
+		if strings.Count(fmt.Sprint(sess.Out), "create secret") != 1 {
+			t.Error("the advice is not shown once")
+		}
 	}
 }
 

@@ -4,30 +4,66 @@ import (
 	"strings"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 )
 
-// TestNextStepDuringCARotation verifies that a ready cluster still has a next step while clients must load a new CA.
-func TestNextStepDuringCARotation(t *testing.T) {
-	c := &v1alpha1.EtcdCluster{}
-	c.Status.ObservedGeneration = 1
-	c.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionCertificatesValid, Reason: string(reason.RotatingCertificateAuthorities)}}
-	if got := suggestNextStep(c, Summary{Ready: true}); !strings.Contains(got, "reload") {
-		t.Errorf("the next step is %q", got)
+// TestNextStepOfReadyCluster verifies which conditions of a ready cluster give the next step. Without advice, as from an older
+// operator, the status must not claim that there is nothing to do.
+func TestNextStepOfReadyCluster(t *testing.T) {
+	for _, test := range []struct {
+		conditionType string
+		status        metav1.ConditionStatus
+		reason        reason.Reason
+		isProblem     bool
+	}{
+		{"Ready", "True", reason.DatabaseNearlyFull, true},
+		{"OldNamesBroken", "True", reason.OldNamesBroken, true},
+		{"AuthReady", "False", reason.AuthRequestFailed, true},
+		{"CertificatesValid", "True", reason.RotatingCertificateAuthorities, true},
+		{"ClientCertificateExpiring", "True", reason.ClientCertificateNotRenewed, true},
+		{"BackupHealthy", "False", reason.RecoveryBroken, true},
+		{"BackupHealthy", "Unknown", reason.NoBackup, false},
+		{"SettingIneffective", "True", reason.SelectorMatchesNoMember, true},
+		{"Secured", "False", reason.KnownVulnerabilities, true},
+		{"Secured", "False", reason.PlaintextAllowed, false},
+		{"MembersUpToDate", "False", reason.AgentOutdated, true},
+	} {
+		for _, given := range [][]advice.Advice{nil, {advice.ShowStatus}} {
+			c := plugintest.NewCluster("")
+			c.Status.ObservedGeneration, c.Status.Conditions = 1, []metav1.Condition{plugintest.NewCondition("Ready", "True", "Steady", "Fine.")}
+			meta.SetStatusCondition(&c.Status.Conditions, plugintest.NewCondition(test.conditionType, test.status, string(test.reason), "The cause."))
+			c.Status.Diagnoses = plugintest.Advise(c.Status.Conditions, map[string][]advice.Advice{test.conditionType: given})
+			var out strings.Builder
+			s := summarize(c)
+			s.complete(output.TargetFlags{Connection: "--context c ", Namespace: "prod"})
+			s.print(&out)
+			const command = "kubectl quorate --context c -n prod status demo"
+			top, _, _ := strings.Cut(out.String(), "Quorum")
+			isNext := test.isProblem && given != nil
+			if (s.NextStep == noNextStep) == test.isProblem || strings.Contains(s.NextStep, command) != isNext || strings.Contains(top, command) != isNext ||
+				len(s.Advice) != len(given) || strings.Count(out.String(), "  "+command+"\n") != len(given) || strings.Count(out.String(), "The cause.\n") != 1 {
+				t.Errorf("%s has the next step %q and the advice %v:\n%s", test.reason, s.NextStep, s.Advice, &out)
+			}
+		}
 	}
 }
 
-// TestNextStepOfIneffectiveSetting verifies that a ready cluster has a next step while a setting has no effect.
-func TestNextStepOfIneffectiveSetting(t *testing.T) {
-	c := &v1alpha1.EtcdCluster{}
-	c.Status.ObservedGeneration = 1
-	c.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionSettingIneffective, Status: metav1.ConditionTrue, Message: "Correct the selector."}}
-	if got := suggestNextStep(c, Summary{Ready: true}); got != "Correct the selector." {
-		t.Errorf("the next step is %q", got)
+// TestStatusHasNoControlCharacters verifies that no text of a status controls the terminal, or adds a line to a command.
+func TestStatusHasNoControlCharacters(t *testing.T) {
+	const hostile = "a\x1b[2J\u202e\nrm"
+	c := plugintest.NewCluster("", v1alpha1.MemberStatus{Name: "demo-0", Message: hostile})
+	c.Status.ObservedGeneration, c.Status.Conditions = 1, []metav1.Condition{{Type: "Ready", Message: hostile}, {Type: "BackupHealthy", Message: hostile}}
+	c.Status.Diagnoses = plugintest.Advise(c.Status.Conditions, map[string][]advice.Advice{"Ready": {{Name: "A", Text: hostile, Command: hostile, Link: hostile}}})
+	var out strings.Builder
+	if summarize(c).print(&out); strings.ContainsAny(out.String(), "\x1b\u202e") || strings.Contains(out.String(), "\nrm") {
+		t.Errorf("%q", &out)
 	}
 }
 
@@ -43,7 +79,7 @@ func TestBrokenOldNamesAreShown(t *testing.T) {
 	var out strings.Builder
 	summarize(c).print(&out)
 	printClusterTable(&out, []Summary{summarize(c)}, false)
-	for _, want := range []string{"is Ready, but its old names are broken", "It runs again.", "Run the command", "Ready, OldNamesBroken"} {
+	for _, want := range []string{"is Ready, but its old names are broken", "It runs again.", "Ready, OldNamesBroken"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%q is missing in:\n%s", want, &out)
 		}
@@ -53,7 +89,7 @@ func TestBrokenOldNamesAreShown(t *testing.T) {
 	}
 }
 
-// TestUnhealthyBackupsAreShown verifies that the headline, the next step and the table report the backups of a ready cluster.
+// TestUnhealthyBackupsAreShown verifies that the headline and the table report the backups of a ready cluster.
 func TestUnhealthyBackupsAreShown(t *testing.T) {
 	c := &v1alpha1.EtcdCluster{}
 	c.Status.ObservedGeneration = 1
@@ -64,58 +100,23 @@ func TestUnhealthyBackupsAreShown(t *testing.T) {
 	var out strings.Builder
 	summarize(c).print(&out)
 	printClusterTable(&out, []Summary{summarize(c)}, false)
-	for _, want := range []string{"is Ready, but its backups are not healthy", "Fix the cause", "Ready, BackupBlocked"} {
+	for _, want := range []string{"is Ready, but its backups are not healthy", "Ready, BackupBlocked"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("the output lacks %q:\n%s", want, &out)
 		}
 	}
 }
 
-// TestNextStepOfNearlyFullDatabase verifies that a ready cluster has a next step before its database is full.
-func TestNextStepOfNearlyFullDatabase(t *testing.T) {
-	c := &v1alpha1.EtcdCluster{}
-	c.Status.ObservedGeneration = 1
-	c.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: string(reason.DatabaseNearlyFull)}}
-	if got := summarize(c).NextStep; !strings.Contains(got, "Follow the message") {
-		t.Errorf("the next step is %q", got)
-	}
-}
-
-// TestNextStepOfMove verifies that both clusters of a move name its command, and that its fence is not shown as corruption.
-func TestNextStepOfMove(t *testing.T) {
-	c := &v1alpha1.EtcdCluster{}
-	c.Status.ObservedGeneration = 1
-	const command = "kubectl quorate -n new import --from old/demo -f demo.yaml"
-	for current, withoutCommand := range map[reason.Reason]string{
-		reason.Moving: "Delete this cluster", reason.MoveFailed: "Delete this cluster", reason.MovedAway: "Use the new cluster",
-	} {
-		for annotation, want := range map[string]string{"": withoutCommand, command: ": " + command} {
-			c.Annotations = map[string]string{v1alpha1.AnnotationMoveCommand: annotation}
-			if got := suggestNextStep(c, Summary{Reason: string(current), Stalled: current != reason.Moving}); !strings.Contains(got, want) {
-				t.Errorf("for %s, the next step is %q", current, got)
-			}
-		}
-	}
+// TestFenceIsNoCorruption verifies that the status explains the alarm of a move.
+func TestFenceIsNoCorruption(t *testing.T) {
 	var out strings.Builder
-	if (Summary{Alarms: []string{"MOVE on all members"}}).print(&out); strings.Contains(out.String(), "replace-member") {
-		t.Errorf("the status advises a repair:\n%s", &out)
-	}
-}
-
-func TestNextStepWithoutQuorum(t *testing.T) {
-	for members, want := range map[int]string{1: "kubectl quorate restore demo", 3: "kubectl quorate restore demo --survivor"} {
-		c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: "demo"}}
-		c.Status.ObservedGeneration, c.Status.Members = 1, make([]v1alpha1.MemberStatus, members)
-		if got := suggestNextStep(c, Summary{Reason: string(reason.QuorumLost), Stalled: true}); !strings.HasSuffix(got, want) {
-			t.Errorf("with %d members, the next step is %q", members, got)
-		}
+	if (Summary{Alarms: []string{"MOVE on all members"}}).print(&out); !strings.Contains(out.String(), "a move has stopped the writes") {
+		t.Error(&out)
 	}
 }
 
 func TestOutdatedAgentsAreShown(t *testing.T) {
-	for problem, next := range map[string]string{
-		"AgentOutdated": "kubectl quorate restart demo", "MemberImagePending": "Wait: ", "MemberImageUnusable": "Fix the cause that Agents names",
-	} {
+	for _, problem := range []string{"AgentOutdated", "MemberImagePending", "MemberImageUnusable"} {
 		c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: "demo"}}
 		c.Status.ObservedGeneration = 1
 		c.Status.Conditions = []metav1.Condition{
@@ -125,7 +126,7 @@ func TestOutdatedAgentsAreShown(t *testing.T) {
 		var out strings.Builder
 		summarize(c).print(&out)
 		printClusterTable(&out, []Summary{summarize(c)}, false)
-		for _, want := range []string{next, "The agent is old.", "Steady, " + problem} {
+		for _, want := range []string{"The agent is old.", "Steady, " + problem} {
 			if !strings.Contains(out.String(), want) {
 				t.Errorf("the output lacks %q:\n%s", want, &out)
 			}
@@ -133,8 +134,8 @@ func TestOutdatedAgentsAreShown(t *testing.T) {
 	}
 }
 
-// TestQuorumAgreesWithCondition verifies that the output claims no more than the condition QuorumAvailable, and offers
-// the last resort only once the operator needs the user.
+// TestQuorumAgreesWithCondition verifies that the output claims no more than the condition QuorumAvailable, and tells
+// the user to wait only until the operator needs them.
 func TestQuorumAgreesWithCondition(t *testing.T) {
 	for _, test := range []struct {
 		quorum        metav1.ConditionStatus
@@ -145,7 +146,7 @@ func TestQuorumAgreesWithCondition(t *testing.T) {
 		{metav1.ConditionUnknown, reason.MembersUnreachable, metav1.ConditionFalse, "Unknown. The message.", "no leader"},
 		{metav1.ConditionTrue, reason.MemberNotReady, metav1.ConditionFalse, "The message.", "0/3 voters are healthy"},
 		{metav1.ConditionFalse, reason.QuorumLost, metav1.ConditionFalse, "--watch", "--survivor"},
-		{metav1.ConditionFalse, reason.QuorumLost, metav1.ConditionTrue, "--survivor", "--watch"},
+		{metav1.ConditionFalse, reason.QuorumLost, metav1.ConditionTrue, "action required", "--watch"},
 	} {
 		c := &v1alpha1.EtcdCluster{Status: v1alpha1.EtcdClusterStatus{ObservedGeneration: 1, Quorum: "0/3", Conditions: []metav1.Condition{
 			{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: string(test.current)},
@@ -172,8 +173,9 @@ func TestPendingRestoreIsShown(t *testing.T) {
 		r.Status.Conditions = []metav1.Condition{plugintest.NewCondition("Complete", "False", "VerifyingBackup", "Verifying the backup.")}
 		sess, s := plugintest.NewSession(t, nil, c, r), summarize(c)
 		s.addRelatedObjects(t.Context(), sess, c)
+		s.complete(output.TargetFlags{})
 		if s.print(sess.Out); name == "pending" {
-			plugintest.RequireOutput(t, sess, `EtcdRestore "pending" is about to replace the data. VerifyingBackup`, "All members stop")
+			plugintest.RequireOutput(t, sess, `EtcdRestore "pending" is about to replace the data. Verifying the backup.`, "All members stop")
 		} else if s.PendingRestore != "" || s.NextStep != noNextStep {
 			t.Errorf("%s: the restore is %q, and the next step is %q", name, s.PendingRestore, s.NextStep)
 		}

@@ -168,6 +168,7 @@ func collectStatus(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdC
 	if err != nil {
 		a.recordMissing("etcd status", err)
 	}
+	s.complete(sess.TargetFlags()) // The stores have the flags already, and their advice must equal that of the backups.
 	s.print(&text)
 	a.add("status.txt", text.Bytes())
 }

@@ -31,7 +31,7 @@ and then the backup stores and the backups of each external etcd. For one of tho
 The exit code is 3 if a cluster is stalled (action required) or has no quorum.`,
 		Example: `  kubectl quorate status -A
   kubectl quorate status demo
-  kubectl quorate status demo -o json | jq -r .next`,
+  kubectl quorate status demo -o json | jq -r '.advice[0].command'`,
 		Args:              session.MaxArgs(1),
 		ValidArgsFunction: sess.CompleteWith(sess.ClusterNames),
 		RunE: sess.RunE(func(ctx context.Context, args []string) error {
@@ -66,7 +66,7 @@ func showCluster(ctx context.Context, sess *session.Session, args []string, form
 		return err
 	}
 	s, _ := observeCluster(ctx, sess, c) // The Summary shows the error.
-	s.setTargetFlags(sess.TargetFlags())
+	s.complete(sess.TargetFlags())
 	if format.IsStructured() {
 		if err := format.Print(sess.Out, s); err != nil {
 			return err

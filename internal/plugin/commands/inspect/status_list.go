@@ -73,7 +73,7 @@ func listSummaries(ctx context.Context, sess *session.Session, namespace string)
 		if namespace == "" {
 			flags.Namespace = s.Namespace
 		}
-		s.setTargetFlags(flags)
+		s.complete(flags)
 		s.requiredAction = checkNoActionRequired(c)
 		summaries = append(summaries, s)
 		return nil

@@ -10,10 +10,13 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/plugin/etcdconn"
 	"github.com/quorate/quorate/internal/plugin/exit"
@@ -30,6 +33,7 @@ func TestStatusOutput(t *testing.T) {
 		for text := range strings.SplitSeq(d.Input, "\n---\n") {
 			c := &v1alpha1.EtcdCluster{}
 			plugintest.Must(t, yaml.UnmarshalStrict([]byte(text), c))
+			fillMessages(c)
 			assertIgnoresMessages(t, c)
 			s := summarize(c)
 			if d.HasArg("sizes") {
@@ -44,7 +48,7 @@ func TestStatusOutput(t *testing.T) {
 				s.Alarms = []string{"NOSPACE on demo-1"}
 			}
 			if d.HasArg("namespaces") {
-				s.setTargetFlags(output.TargetFlags{Namespace: s.Namespace})
+				s.complete(output.TargetFlags{Namespace: s.Namespace})
 			}
 			summaries = append(summaries, s)
 		}
@@ -64,6 +68,22 @@ func TestStatusOutput(t *testing.T) {
 		}
 		return out.String()
 	})
+}
+
+// fillMessages gives the message of each diagnosis to all conditions with the reason of its condition, unless they have their own.
+func fillMessages(c *v1alpha1.EtcdCluster) {
+	for _, d := range c.Status.Diagnoses {
+		m, own := message.New(d.Cause), meta.FindStatusCondition(c.Status.Conditions, d.Condition)
+		for _, a := range d.Advice {
+			m = m.Advise(advice.Advice{Text: a.Text, Command: a.Command, Link: a.Link})
+		}
+		own.Message = m.String()
+		for i, other := range c.Status.Conditions {
+			if other.Reason == own.Reason && other.Message == "" {
+				c.Status.Conditions[i].Message = own.Message
+			}
+		}
+	}
 }
 
 // TestStatusExplainsLargeDatabase verifies that a database of mostly history looks like no problem, unless it is one.
@@ -107,21 +127,23 @@ func TestFormatQueryError(t *testing.T) {
 	}
 }
 
-// TestDocumentedStatus verifies that the example in the documentation matches the real output.
+// TestDocumentedStatus verifies that the examples in the documentation match the real output.
 func TestDocumentedStatus(t *testing.T) {
-	page, err := os.ReadFile("../../../../docs/kubectl-quorate.md")
-	plugintest.Must(t, err)
 	printed, err := os.ReadFile("testdata/status.txt")
 	plugintest.Must(t, err)
-	_, example, _ := strings.Cut(string(page), "```text\n")
-	example, _, _ = strings.Cut(example, "```")
-	if example = strings.Replace(example, "namespace default", "namespace prod", 1); example == "" || !strings.Contains(string(printed), example) {
-		t.Errorf("status does not print this:\n%s", example)
+	for _, file := range []string{"kubectl-quorate.md", "observe.md"} {
+		page, err := os.ReadFile("../../../../docs/" + file)
+		plugintest.Must(t, err)
+		_, example, _ := strings.Cut(string(page), "```text\n")
+		example, _, _ = strings.Cut(example, "```")
+		if example = strings.Replace(example, "namespace default", "namespace prod", 1); example == "" || !strings.Contains(string(printed), example) {
+			t.Errorf("status does not print this:\n%s", example)
+		}
 	}
 }
 
 // assertIgnoresMessages checks that the status command writes nothing, and has the same next step and exit code if
-// every message in the cluster's status is "x".
+// every cause in the cluster's status is "x".
 func assertIgnoresMessages(t *testing.T, c *v1alpha1.EtcdCluster) {
 	t.Helper()
 	runStatus := func(c *v1alpha1.EtcdCluster) (nextStep string, code int) {
@@ -139,6 +161,10 @@ func assertIgnoresMessages(t *testing.T, c *v1alpha1.EtcdCluster) {
 	for i := range masked.Status.Conditions {
 		masked.Status.Conditions[i].Message = "x"
 	}
+	for i := range masked.Status.Diagnoses {
+		masked.Status.Diagnoses[i].Cause = "x"
+	}
+	fillMessages(masked)
 	for i := range masked.Status.Members {
 		masked.Status.Members[i].Message = "x"
 	}
@@ -161,18 +187,15 @@ func TestVersionOnLine(t *testing.T) {
 	}
 }
 
-// TestStatusIsReadAfterTheQuery verifies that a quorum that is lost during a slow query is reported, with its advice once.
+// TestStatusIsReadAfterTheQuery verifies that a quorum that is lost during a slow query is reported.
 func TestStatusIsReadAfterTheQuery(t *testing.T) {
 	stale := plugintest.NewCluster("")
 	stale.Namespace, stale.Status.ObservedGeneration = "prod", 1
 	stale.Status.Conditions = []metav1.Condition{plugintest.NewCondition("Ready", "True", "Steady", "")}
 	c := stale.DeepCopy()
-	const cause = "demo-0: its node is not ready. Bring it back"
-	c.Status.Conditions = []metav1.Condition{plugintest.NewCondition("Ready", "False", "QuorumLost", "Waiting for "+cause+".")}
-	c.Status.Members = []v1alpha1.MemberStatus{{Name: "demo-0", Message: cause}}
+	c.Status.Conditions = []metav1.Condition{plugintest.NewCondition("Ready", "False", "QuorumLost", "Waiting for demo-0.")}
 	s, _ := observeCluster(t.Context(), plugintest.NewSession(t, nil, c), stale)
-	var out bytes.Buffer
-	if s.print(&out); s.Ready || s.Reason != "QuorumLost" || strings.Count(out.String(), "Bring it back") != 1 {
-		t.Error(&out)
+	if s.Ready || s.Reason != "QuorumLost" {
+		t.Errorf("got %+v", s)
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"text/tabwriter"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -38,11 +37,7 @@ func (s Summary) describeState() string {
 // print writes the status of one cluster, starting with its current state and the user's next step.
 func (s Summary) print(out io.Writer) {
 	fmt.Fprintf(out, "%s in namespace %s %s.\n\n", s.Name, s.Namespace, s.describeState())
-	output.PrintParagraph(out, "Now", cmp.Or(s.Reason, "Unknown")+": "+s.Message)
-	output.PrintParagraph(out, "Progress", units.WithProgress("", s.Progress))
-	output.PrintParagraph(out, "Restore", s.PendingRestore)
-	output.PrintParagraph(out, "Old names", s.OldNamesProblem)
-	output.PrintParagraph(out, "Next step", s.NextStep)
+	details := s.printNextStep(out)
 	fmt.Fprintln(out)
 	if len(s.Members) > 0 {
 		s.printMembers(out)
@@ -50,7 +45,6 @@ func (s Summary) print(out io.Writer) {
 	}
 	output.PrintParagraph(out, "Quorum", s.formatQuorum())
 	output.PrintParagraph(out, "Version", s.formatVersion())
-	output.PrintParagraph(out, "Agents", s.Agents)
 	output.PrintParagraph(out, "Timeline", strings.TrimSuffix(s.Timeline+", "+s.TimelineOrigin, ", "))
 	isLarge := slices.ContainsFunc(s.Members, func(m MemberSummary) bool { return m.Quota > 0 && m.Size > m.Quota/2 })
 	if isLarge && s.CompactsHistory && s.Reason == string(reason.Steady) {
@@ -60,36 +54,38 @@ func (s Summary) print(out io.Writer) {
 	if len(s.Alarms) == 1 && strings.HasPrefix(s.Alarms[0], health.AlarmMove) {
 		output.PrintParagraph(out, "Alarms", s.Alarms[0]+": a move has stopped the writes. etcdctl shows that as CORRUPT, but no data is damaged.")
 	} else if len(s.Alarms) > 0 {
-		output.PrintParagraph(out, "Alarms", fmt.Sprintf("%s. See %s for NOSPACE and %s for CORRUPT.",
-			strings.Join(s.Alarms, ", "), output.DocsURL("maintenance.md"), output.DocsURL("replace-member.md")))
+		output.PrintParagraph(out, "Alarms", strings.Join(s.Alarms, ", "))
 	} else if s.QueryError == "" {
 		output.PrintParagraph(out, "Alarms", "none")
 	}
 	if s.QueryError != "" {
 		output.PrintParagraph(out, "Not shown", "alarms, lag and database sizes, because etcd could not be queried: "+s.QueryError)
 	}
-	output.PrintParagraph(out, "Certificates", s.Certificates)
-	output.PrintParagraph(out, "Clients", s.ExpiringClients)
-	output.PrintParagraph(out, "Security", s.Security)
-	if s.Auth != nil {
-		output.PrintParagraph(out, "Auth", s.targetFlags.AddToCommands(s.Auth.Message))
-	}
 	output.PrintParagraph(out, "EtcdUsers", s.formatUsers())
-	s.printBackups(out)
-}
-
-func (s Summary) printBackups(out io.Writer) {
-	backups := cmp.Or(s.Backups, s.targetFlags.AddToCommands("None, and none is scheduled. To create one: kubectl quorate backup "+s.Name))
-	if s.NextBackup != nil {
-		backups += " The next backup starts at " + s.NextBackup.UTC().Format(time.RFC3339) + "."
+	for _, t := range details {
+		t.print(out, "Advice")
 	}
-	output.PrintParagraph(out, "Backups", backups)
 	for _, name := range slices.Sorted(maps.Keys(s.BackupProgress)) {
 		output.PrintParagraph(out, "Backing up", units.WithProgress("EtcdBackup "+name+".", s.BackupProgress[name]))
 	}
-	for _, store := range s.Stores {
-		store.print(out, s.targetFlags)
+}
+
+// printNextStep prints what happens now, and the most urgent problem with its advice. It returns the other topics.
+func (s Summary) printNextStep(out io.Writer) (details []topic) {
+	topics := s.listTopics()
+	next, ownText := s.findNextStep(topics)
+	output.PrintParagraph(out, topics[0].label, topics[0].text)
+	output.PrintParagraph(out, "Progress", units.WithProgress("", s.Progress))
+	output.PrintAdvice(out, "Next step", topics[0].advice)
+	for i, t := range topics[1:] {
+		if i+1 == next || t.label == restoreLabel {
+			t.print(out, "Next step")
+		} else {
+			details = append(details, t)
+		}
 	}
+	output.PrintParagraph(out, "Next step", ownText)
+	return details
 }
 
 func (s Summary) formatQuorum() string {
@@ -136,9 +132,6 @@ func (s Summary) printMembers(out io.Writer) {
 	}
 	_ = table.Flush()
 	for _, m := range s.Members {
-		if cause, advice, found := strings.Cut(m.Message, ". "); found && strings.Contains(s.Message, advice) {
-			m.Message = cause
-		}
 		if output.PrintParagraph(out, "Not ready", m.Message); m.Unanswered {
 			output.PrintParagraph(out, "No answer", m.Name+" has not answered this command, although it was ready when the operator last asked.")
 		}
@@ -179,7 +172,7 @@ func printClusterTable(out io.Writer, summaries []Summary, showNamespace bool) {
 		}
 		fmt.Fprintln(out)
 		output.PrintParagraph(out, name, s.Message)
-		output.PrintParagraph(out, "Next step", s.NextStep)
+		output.PrintAdvice(out, "Next step", s.listTopics()[0].advice)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -16,6 +17,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/explorer/health"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/fleet"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/etcdconn"
@@ -34,10 +36,13 @@ type Summary struct {
 	State fleet.State `json:"state"`
 	// Stalled is true if the operator cannot continue without the user.
 	Stalled bool `json:"stalled"`
-	// Reason and Message describe the operator's current activity. NextStep is the advice to the user.
-	Reason         string `json:"reason"`
-	Message        string `json:"message"`
-	NextStep       string `json:"next"`
+	// Reason and Message describe the operator's current activity. NextStep is the most urgent advice, as one text.
+	Reason   string `json:"reason"`
+	Message  string `json:"message"`
+	NextStep string `json:"next"`
+	// Advice is the operator's advice from all conditions and stores, the most urgent first.
+	Advice []v1alpha1.Advice `json:"advice,omitempty"`
+
 	Quorum         string `json:"quorum"`
 	Voters         int32  `json:"voters"`
 	HealthyVoters  int32  `json:"healthyVoters"`
@@ -81,14 +86,22 @@ type Summary struct {
 	BackupProblem string `json:"backupProblem,omitempty"`
 	// OldNamesProblem is the message of the condition OldNamesBroken.
 	OldNamesProblem string `json:"oldNamesProblem,omitempty"`
+	// IneffectiveSetting is the message of the condition SettingIneffective.
+	IneffectiveSetting string `json:"ineffectiveSetting,omitempty"`
 	// Stores lists the stores that the cluster uses. A list of clusters omits it.
 	Stores []BackupSummary `json:"stores,omitempty"`
 
-	// Auth is nil while spec.auth.mode is Unmanaged.
+	// Auth is nil while spec.auth.mode is Unmanaged, unless a revocation fails.
 	Auth  *AuthSummary  `json:"auth,omitempty"`
 	Users []UserSummary `json:"users,omitempty"`
 
 	targetFlags output.TargetFlags
+	// advice and problems have the type of a condition as their key. That of the pending restore is Complete.
+	advice      map[string][]v1alpha1.Advice
+	problems    map[string]bool
+	restoreName string
+	// isObserved is true if the status describes the current spec.
+	isObserved, isProgressing bool
 	// quorumCondition is the condition QuorumAvailable, or empty.
 	quorumCondition metav1.Condition
 	// requiredAction is the result of checkNoActionRequired. Only a list sets it.
@@ -119,150 +132,84 @@ type MemberSummary struct {
 
 // summarize builds a Summary from the EtcdCluster alone, without querying etcd.
 func summarize(c *v1alpha1.EtcdCluster) Summary {
+	causes, advice := map[string]string{}, map[string][]v1alpha1.Advice{}
+	for _, condition := range c.Status.Conditions {
+		d := etcdcluster.Diagnose(c, condition.Type)
+		causes[d.Condition], advice[d.Condition] = d.Cause, d.Advice
+	}
 	s := Summary{
 		Name: c.Name, Namespace: c.Namespace, Ready: etcdcluster.IsReady(c), Quorum: c.Status.Quorum, Leader: c.Status.Leader,
 		Voters: c.Status.Voters, HealthyVoters: c.Status.HealthyVoters,
 		Version: c.Status.Version, DesiredVersion: c.Spec.Version, VersionPath: c.Status.VersionPath, AvailableVersion: c.Status.AvailableVersion,
 		Timeline: c.Status.ClusterID, Alarms: []string{}, Members: []MemberSummary{},
-		Certificates: etcdcluster.ConditionMessage(c, v1alpha1.ConditionCertificatesValid), Backups: etcdcluster.ConditionMessage(c, v1alpha1.ConditionBackupHealthy),
+		Certificates: causes[v1alpha1.ConditionCertificatesValid], Backups: causes[v1alpha1.ConditionBackupHealthy],
 		Auth: summarizeAuth(c), State: fleet.StateOf(c), Kind: v1alpha1.KindEtcdCluster, Progress: c.Status.Progress,
-		ExpiringClients: etcdcluster.ConditionMessage(c, v1alpha1.ConditionClientCertificateExpiring),
-		OldNamesProblem: etcdcluster.ConditionMessage(c, v1alpha1.ConditionOldNamesBroken),
-		CompactsHistory: c.Spec.Maintenance.Compaction.Policy != v1alpha1.CompactNever,
+		ExpiringClients:    causes[v1alpha1.ConditionClientCertificateExpiring],
+		OldNamesProblem:    causes[v1alpha1.ConditionOldNamesBroken],
+		CompactsHistory:    c.Spec.Maintenance.Compaction.Policy != v1alpha1.CompactNever,
+		IneffectiveSetting: causes[v1alpha1.ConditionSettingIneffective],
+		advice:             advice, problems: findProblems(c), isObserved: c.Status.ObservedGeneration >= max(1, c.Generation),
+		isProgressing: !meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionProgressing),
 	}
 	if t := c.Status.Timeline; t != nil && t.ID == s.Timeline && len(t.Ancestors) > 0 {
 		s.TimelineOrigin = fmt.Sprintf("restored from revision %d of %s by %s %s", t.ForkRevision, t.Ancestors[0], t.Request.Kind, t.Request.Name)
 	}
 	if !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionSecured) {
-		s.Security = etcdcluster.ConditionMessage(c, v1alpha1.ConditionSecured)
+		s.Security = causes[v1alpha1.ConditionSecured]
 	}
 	if meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionBackupHealthy) {
 		s.BackupProblem = meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionBackupHealthy).Reason
 	}
 	if problem := etcdcluster.AgentProblem(c); problem != "" {
-		s.AgentProblem, s.Agents = string(problem), etcdcluster.ConditionMessage(c, v1alpha1.ConditionMembersUpToDate)
+		s.AgentProblem, s.Agents = string(problem), causes[v1alpha1.ConditionMembersUpToDate]
 	}
 	if quorum := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable); quorum != nil {
-		s.quorumCondition = *quorum
+		s.quorumCondition = metav1.Condition{Status: quorum.Status, Reason: quorum.Reason, Message: causes[quorum.Type]}
 	}
 	if r := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady); r != nil {
-		s.Reason, s.Message = r.Reason, r.Message
+		s.Reason, s.Message = r.Reason, causes[r.Type]
 	}
 	if stalled := etcdcluster.FindTrueCondition(c.Status.Conditions, v1alpha1.ConditionStalled); stalled != nil {
-		s.Stalled, s.Reason, s.Message = true, stalled.Reason, stalled.Message
+		s.Stalled, s.Reason, s.Message = true, stalled.Reason, causes[stalled.Type]
 	}
 	for _, m := range c.Status.Members {
 		s.Members = append(s.Members, MemberSummary{
-			Name: m.Name, ID: m.ID, Role: string(m.Role), Version: m.Version, Ready: m.Ready, Message: m.Message, AgentVersion: m.AgentVersion,
+			Name: m.Name, ID: m.ID, Role: string(m.Role), Version: m.Version, Ready: m.Ready, AgentVersion: m.AgentVersion,
+			Message: bounds.SanitizeText(m.Message),
 		})
 	}
 	if c.Status.ObservedGeneration <= 0 {
 		s.Reason, s.Message = "NotSeen", "The operator has not reconciled this cluster yet."
 	}
-	s.NextStep = suggestNextStep(c, s)
 	return s
 }
 
-const noNextStep = "None."
+// findProblems tells for each type of condition whether it asks the user to act although the cluster may be Ready.
+func findProblems(c *v1alpha1.EtcdCluster) map[string]bool {
+	problems := map[string]bool{}
+	for _, condition := range c.Status.Conditions {
+		switch condition.Type {
+		case v1alpha1.ConditionOldNamesBroken, v1alpha1.ConditionClientCertificateExpiring, v1alpha1.ConditionSettingIneffective:
+			problems[condition.Type] = condition.Status == metav1.ConditionTrue
+		case v1alpha1.ConditionSecured: // Plaintext is the user's choice.
+			problems[condition.Type] = condition.Reason == string(reason.KnownVulnerabilities)
+		case v1alpha1.ConditionCertificatesValid:
+			problems[condition.Type] = condition.Status == metav1.ConditionFalse || etcdcluster.IsRotatingCAs(c)
+		default:
+			problems[condition.Type] = condition.Status == metav1.ConditionFalse
+		}
+	}
+	return problems
+}
 
 // addRelatedObjects adds the facts from the cluster's schedules, EtcdUsers and stores.
 func (s *Summary) addRelatedObjects(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) {
 	s.NextBackup, s.Users, s.Stores = findNextBackupTime(ctx, sess, c), summarizeUsers(ctx, sess, c), summarizeStoresOf(ctx, sess, c.Name)
 	s.BackupProgress = findBackupProgress(ctx, sess, c)
-	restore := findPendingRestore(ctx, sess, c)
-	if restore != nil {
-		s.PendingRestore = fmt.Sprintf("EtcdRestore %q is about to replace the data. %s", restore.Name,
-			etcdcluster.FormatCondition(restore.Status.Conditions, v1alpha1.ConditionComplete))
-	}
-	switch backups := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionBackupHealthy); {
-	case restore != nil && s.Ready:
-		s.NextStep = "All members stop when the restore begins. To follow it: kubectl get etcdrestore " + restore.Name + " --watch"
-	case s.NextStep != suggestAgentStep(c): // Only outdated members are less urgent than backups.
-	case slices.ContainsFunc(s.Stores, func(store BackupSummary) bool { return store.Problem }):
-		s.NextStep = "Fix the cause that Store names."
-	case backups != nil && backups.Reason == string(reason.ArchiveStarting):
-		s.NextStep = "Wait: the archive is starting."
-	case backups != nil && backups.Reason == string(reason.CheckingRecovery):
-		s.NextStep = "Wait: a Job checks whether spec.bootstrap would restore the newest backup."
-	}
-}
-
-// suggestNextStep returns the advice to the user, with a command if one applies.
-func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
-	replaceable := slices.IndexFunc(c.Status.Members, func(m v1alpha1.MemberStatus) bool { return m.Replaceable })
-	switch current := reason.Reason(s.Reason); {
-	case c.Status.ObservedGeneration <= 0:
-		return "Wait a moment. If nothing changes, check that the operator is running: kubectl get pods -A -l app.kubernetes.io/name=quorate"
-	case current == reason.AwaitingApproval:
-		return "To approve the restart: kubectl quorate approve " + c.Name
-	case current == reason.Hibernated && c.Status.Record.Fence == "":
-		return "To wake it: kubectl quorate wake " + c.Name
-	case current == reason.Paused:
-		return "To unpause it: " + etcdcluster.UnpauseCommand(c)
-	case current == reason.Moving, current == reason.MoveFailed, current == reason.MovedAway, current == reason.Hibernated:
-		return suggestMoveStep(c, current)
-	case replaceable >= 0:
-		member := c.Status.Members[replaceable].Name
-		if current == reason.MemberCannotStart {
-			return fmt.Sprintf("Follow the message above. If you cannot fix the cause: kubectl quorate replace %s %s", c.Name, member)
-		}
-		return fmt.Sprintf("Bring %s back. Only if its data is permanently lost: kubectl quorate replace %s %s", member, c.Name, member)
-	case current == reason.QuorumLost && !s.Stalled: // One slow answer must not lead to advice that gives up data.
-		return "Delete no pod or PVC: the members may come back by themselves. To follow the progress: kubectl quorate status " + c.Name + " --watch"
-	case current == reason.QuorumLost, current == reason.NoProgress && etcdcluster.HasLostQuorum(c):
-		return suggestRecovery(c)
-	case s.Stalled, current == reason.Unschedulable, current == reason.VolumeOnCordonedNode, current == reason.DatabaseNearlyFull:
-		return "Follow the message above. " + output.DocsURL("conditions.md") + " explains " + s.Reason + "."
-	case s.Ready:
-		return suggestReadyStep(c, s)
-	default:
-		return "Wait: Quorate is working on it. To follow the progress: kubectl quorate status " + c.Name + " --watch"
-	}
-}
-
-// suggestReadyStep returns the next step for a cluster that serves its clients.
-func suggestReadyStep(c *v1alpha1.EtcdCluster, s Summary) string {
-	switch {
-	case s.OldNamesProblem != "":
-		return "Run the command that Old names shows."
-	case meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionAuthReady):
-		return "Authentication does not match spec.auth yet: see Auth."
-	case etcdcluster.IsRotatingCAs(c):
-		return "The CAs are being replaced. Make sure that clients reload their Secret in time: see Certificates."
-	case s.BackupProblem != "":
-		return suggestBackupStep(c.Name, s.BackupProblem)
-	case meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionSettingIneffective):
-		return etcdcluster.ConditionMessage(c, v1alpha1.ConditionSettingIneffective)
-	default:
-		return suggestAgentStep(c)
-	}
-}
-
-// suggestMoveStep returns the next step for the source or the target of a move. The command removes its annotation when it has finished.
-func suggestMoveStep(c *v1alpha1.EtcdCluster, current reason.Reason) string {
-	switch command := bounds.SanitizeText(c.Annotations[v1alpha1.AnnotationMoveCommand]); {
-	case command == "" && (current == reason.MovedAway || current == reason.Hibernated):
-		return "Use the new cluster, and delete this one. See " + output.DocsURL("move.md")
-	case command == "":
-		return "Only kubectl quorate import can finish a move. Delete this cluster and its PVCs, and see " + output.DocsURL("move.md")
-	case current == reason.MoveFailed:
-		return "Fix the cause above, and start again: " + command
-	default:
-		return "If the import no longer runs, repeat it, or add --undo to go back: " + command
-	}
-}
-
-// suggestAgentStep returns the next step for a cluster that needs nothing else.
-func suggestAgentStep(c *v1alpha1.EtcdCluster) string {
-	switch problem := etcdcluster.AgentProblem(c); {
-	case problem == "":
-		return noNextStep
-	case etcdcluster.NeedsRestartForAgents(c):
-		return "To update the members' agents: kubectl quorate restart " + c.Name
-	case problem == reason.MemberImagePending:
-		return "Wait: Quorate validates its member image."
-	default:
-		return "The members cannot be updated. Fix the cause that Agents names."
+	if r := findPendingRestore(ctx, sess, c); r != nil {
+		d := diagnosis.ForDisplay(r.Status.Conditions, r.Status.Diagnoses, v1alpha1.ConditionComplete)
+		s.PendingRestore = strings.TrimSpace(fmt.Sprintf("EtcdRestore %q is about to replace the data. %s", r.Name, d.Cause))
+		s.restoreName, s.advice[d.Condition] = r.Name, d.Advice
 	}
 }
 
@@ -360,26 +307,4 @@ func findPendingRestore(ctx context.Context, sess *session.Session, c *v1alpha1.
 		}
 	}
 	return nil
-}
-
-// setTargetFlags adds the flags to the commands that the summary suggests.
-func (s *Summary) setTargetFlags(flags output.TargetFlags) {
-	s.targetFlags = flags
-	for _, text := range []*string{&s.Message, &s.PendingRestore, &s.NextStep, &s.QueryError, &s.Certificates, &s.Backups, &s.Agents} {
-		*text = flags.AddToCommands(*text)
-	}
-	for i := range s.Members {
-		s.Members[i].Message = flags.AddToCommands(s.Members[i].Message)
-	}
-}
-
-// suggestRecovery returns the next step without a quorum. The only member of a cluster leaves no survivor.
-func suggestRecovery(c *v1alpha1.EtcdCluster) string {
-	if len(c.Status.Members) == 1 {
-		return "Follow the message above, and keep the member's PVC: without a backup, it is the only copy of the data. " +
-			"If the member cannot come back, restore the newest backup: kubectl quorate restore " + c.Name
-	}
-	return "Bring back the members named above. Delete a pod or PVC only where the message says so. " +
-		"If they cannot come back, see " + output.DocsURL("lost-quorum.md") +
-		". The last resort, if a member still has data: kubectl quorate restore " + c.Name + " --survivor"
 }

@@ -57,7 +57,7 @@ func approve(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster
 		}
 		return fmt.Errorf("%s is not waiting for approval. Run `kubectl quorate status %s` to see its state", c.Name, c.Name)
 	}
-	sess.PrintLinef(sess.Out, "%s", etcdcluster.ConditionMessage(c, v1alpha1.ConditionStalled))
+	sess.PrintLinef(sess.Out, "%s", etcdcluster.Diagnose(c, v1alpha1.ConditionStalled).Cause)
 	if dryRun {
 		fmt.Fprintln(sess.Out, "Nothing was approved (dry run).")
 		return nil
@@ -99,7 +99,7 @@ func waitForNextApproval(ctx context.Context, sess *session.Session, c *v1alpha1
 		if !done && err == nil {
 			err = etcdcluster.CheckNotPaused(c)
 		}
-		return etcdcluster.FormatCondition(c.Status.Conditions, v1alpha1.ConditionReady), done, err
+		return etcdcluster.FormatCondition(c.Status.Conditions, c.Status.Diagnoses, v1alpha1.ConditionReady), done, err
 	})
 }
 
@@ -109,7 +109,7 @@ func describeRemainingApprovals(c *v1alpha1.EtcdCluster, approvedChange string, 
 	if all {
 		command += " --all"
 	}
-	next, message := c.Status.PendingApproval, etcdcluster.ConditionMessage(c, v1alpha1.ConditionStalled)
+	next, message := c.Status.PendingApproval, etcdcluster.Diagnose(c, v1alpha1.ConditionStalled).Cause
 	switch {
 	case next == nil && etcdcluster.IsRotatingCAs(c):
 		return "No restart is waiting for approval now, but the CA rotation is not complete.\nIf its next stage waits for approval: " + command

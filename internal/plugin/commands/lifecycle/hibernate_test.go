@@ -21,5 +21,5 @@ func TestHibernationReverted(t *testing.T) {
 	}
 	plugintest.RequireExitCode(t, etcdcluster.CheckActive(c), exit.Stalled, "kubectl quorate wake demo")
 	c.Spec.Hibernated, c.Spec.Paused = false, true
-	plugintest.RequireExitCode(t, etcdcluster.CheckActive(c), exit.Stalled, "spec.paused", "kubectl patch etcd demo")
+	plugintest.RequireExitCode(t, etcdcluster.CheckActive(c), exit.Stalled, "spec.paused", "patch etcdcluster.etcd.quorate.dev demo")
 }

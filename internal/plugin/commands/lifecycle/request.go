@@ -51,7 +51,7 @@ func sendRequest(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClu
 	err := sess.WaitForObject(ctx, c, w, detachMessage, func(context.Context) (string, bool, error) {
 		switch r := c.Status.Request; {
 		case r != nil && r.Value == value && r.Phase == v1alpha1.RequestRunning:
-			return etcdcluster.FormatCondition(c.Status.Conditions, v1alpha1.ConditionReady), false, nil
+			return etcdcluster.FormatCondition(c.Status.Conditions, c.Status.Diagnoses, v1alpha1.ConditionReady), false, nil
 		case r != nil && r.Value == value:
 			return "", true, nil
 		case c.Annotations[v1alpha1.AnnotationRequest] != value:

@@ -162,11 +162,11 @@ func reportStillOutdated(sess *session.Session, clusters []*v1alpha1.EtcdCluster
 		}
 		flags := sess.TargetFlags()
 		flags.Namespace, count = c.Namespace, count+1
-		cause := flags.AddToCommands(etcdcluster.FormatCondition(c.Status.Conditions, conditionType))
-		fmt.Fprintf(sess.Out, "Not updated: %s: %s\n", client.ObjectKeyFromObject(c), cause)
+		cause := flags.AddToCommands(etcdcluster.FormatCondition(c.Status.Conditions, c.Status.Diagnoses, conditionType))
+		fmt.Fprintf(sess.Out, "Not updated: %s: %s\n", client.ObjectKeyFromObject(c), strings.TrimSuffix(cause, "\n"))
 	}
 	if count == 0 {
 		return nil
 	}
-	return exit.Errorf(exit.Stalled, "%d of %d outdated clusters were not updated. Fix the causes above, and run the command again", count, len(clusters))
+	return exit.Errorf(exit.Stalled, "%d of %d outdated clusters were not updated. To try again, repeat this command", count, len(clusters))
 }
