@@ -18,6 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/explorer"
 	"github.com/quorate/quorate/internal/explorer/clusterstatus"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
@@ -59,12 +60,15 @@ func browseOperatedCluster(t *testing.T, silentEndpoints ...string) (*operatedCl
 }
 
 // report writes a status with the conditions of a decision. activeType is Progressing or Stalled.
-func (c *operatedCluster) report(status v1alpha1.EtcdClusterStatus, activeType, reason, message string, quorum metav1.ConditionStatus) {
+func (c *operatedCluster) report(
+	status v1alpha1.EtcdClusterStatus, activeType, reason, message string, quorum metav1.ConditionStatus, given ...advice.Advice,
+) {
 	status.Conditions = []metav1.Condition{
 		{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: reason, Message: message},
 		{Type: v1alpha1.ConditionQuorumAvailable, Status: quorum, Reason: reason, Message: "See condition Ready."},
 		{Type: activeType, Status: metav1.ConditionTrue, Reason: reason, Message: message},
 	}
+	status.Diagnoses = plugintest.Advise(status.Conditions, map[string][]advice.Advice{v1alpha1.ConditionReady: given, activeType: given})
 	updated := c.cluster.DeepCopy()
 	if err := c.kube.Get(c.Context(), client.ObjectKeyFromObject(updated), updated); err != nil {
 		c.Fatal(err)
@@ -122,9 +126,15 @@ func TestOneBanner(t *testing.T) {
 	c.members[1].Close()
 	c.members[2].Close()
 	c.report(v1alpha1.EtcdClusterStatus{}, v1alpha1.ConditionStalled, "QuorumLost",
-		"Quorum is lost and does not come back by itself: 2 of 3 members have no data. "+
-			"Apply an EtcdRestore with spec.source: Survivor ("+output.DocsURL("lost-quorum.md")+").", metav1.ConditionFalse)
+		"Quorum is lost and does not come back by itself: 2 of 3 members have no data.", metav1.ConditionFalse, advice.Resume, advice.Advice{
+			Name: "Recover", Text: "Recover from the survivor. This deletes the writes that it lacks.", DeletesData: true,
+			Command: "kubectl quorate -n prod restore demo --survivor", Link: output.DocsURL("lost-quorum.md"),
+		})
 	b.WaitForText("Action required: QuorumLost", "No quorum")
+	b.WaitUntil("each command appears once, with a button, and the second has the mark", `(all => all.length === 2 &&
+		all.every((e, i) => e.querySelector('button') && !!e.querySelector('.deletes') === (i === 1)) &&
+		all[1].querySelector('code').innerText === 'kubectl quorate -n prod restore demo --survivor' &&
+		document.body.innerText.split('--survivor').length === 2)([...document.querySelectorAll('.advice > div')])`)
 	b.checkScreen("lost-quorum")
 	b.Click("Keys")
 	b.WaitForText("Not live", "may be out of date")

@@ -15,12 +15,16 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/units"
 )
 
 // Status describes an EtcdCluster. A part that could not be read is nil, and has an entry in Omitted.
 type Status struct {
+	// Conditions have only the cause in their message.
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
+	// Advice maps the type of a condition to its advice, except for what the operation or an earlier condition has.
+	Advice map[string][]v1alpha1.Advice `json:"advice,omitempty"`
 	// Operation is nil if the operator is idle.
 	Operation *Operation `json:"operation,omitempty"`
 	// Nodes maps the name of a member to its node.
@@ -36,10 +40,11 @@ type Status struct {
 // Operation is the change that the operator is making, or cannot make without the user.
 type Operation struct {
 	// Kind is set for an operation that replaces the cluster's data, during all of its steps.
-	Kind    Kind   `json:"kind,omitempty"`
-	Reason  string `json:"reason"`
-	Message string `json:"message"`
-	Stalled bool   `json:"stalled,omitempty"`
+	Kind    Kind              `json:"kind,omitempty"`
+	Reason  string            `json:"reason"`
+	Message string            `json:"message"`
+	Advice  []v1alpha1.Advice `json:"advice,omitempty"`
+	Stalled bool              `json:"stalled,omitempty"`
 	// NoQuorum is true if the operator knows that the cluster serves no clients.
 	NoQuorum bool      `json:"noQuorum,omitempty"`
 	Progress *Progress `json:"progress,omitempty"`
@@ -64,14 +69,15 @@ type Progress struct {
 
 // Backup summarizes an EtcdBackup. It is Ready if it is complete and still has its data.
 type Backup struct {
-	Name     string      `json:"name"`
-	Time     metav1.Time `json:"time"`
-	Size     string      `json:"size,omitempty"`
-	Ready    bool        `json:"ready,omitempty"`
-	Stalled  bool        `json:"stalled,omitempty"`
-	Reason   string      `json:"reason,omitempty"`
-	Message  string      `json:"message,omitempty"`
-	Progress *Progress   `json:"progress,omitempty"`
+	Name     string            `json:"name"`
+	Time     metav1.Time       `json:"time"`
+	Size     string            `json:"size,omitempty"`
+	Ready    bool              `json:"ready,omitempty"`
+	Stalled  bool              `json:"stalled,omitempty"`
+	Reason   string            `json:"reason,omitempty"`
+	Message  string            `json:"message,omitempty"`
+	Advice   []v1alpha1.Advice `json:"advice,omitempty"`
+	Progress *Progress         `json:"progress,omitempty"`
 }
 
 const maxBackups = 5
@@ -95,7 +101,16 @@ func (s *Status) readConditions(ctx context.Context, reader client.Reader, clust
 	if err := reader.Get(ctx, cluster, c); err != nil {
 		return err
 	}
-	s.Conditions, s.Operation, s.Joining = c.Status.Conditions, findOperation(&c.Status), map[string]string{}
+	s.Operation, s.Advice, s.Joining = findOperation(&c.Status), map[string][]v1alpha1.Advice{}, map[string]string{}
+	var shown diagnosis.Shown
+	if s.Operation != nil {
+		shown.Add(s.Operation.Advice)
+	}
+	for _, condition := range c.Status.Conditions {
+		d := diagnosis.ForDisplay(c.Status.Conditions, c.Status.Diagnoses, condition.Type)
+		condition.Message, s.Advice[condition.Type] = d.Cause, shown.Add(d.Advice)
+		s.Conditions = append(s.Conditions, condition)
+	}
 	for _, m := range c.Status.Members {
 		if m.Role == v1alpha1.RoleLearner || m.Role == v1alpha1.RoleJoining {
 			s.Joining[m.Name] = m.ID
@@ -110,11 +125,13 @@ func findOperation(s *v1alpha1.EtcdClusterStatus) *Operation {
 	o := &Operation{Kind: findKind(s, reason.Reason(ready.Reason)), NoQuorum: meta.IsStatusConditionFalse(s.Conditions, v1alpha1.ConditionQuorumAvailable)}
 	switch {
 	case stalled.Status == metav1.ConditionTrue:
-		o.Reason, o.Message, o.Stalled = stalled.Reason, stalled.Message, true
+		d := diagnosis.ForDisplay(s.Conditions, s.Diagnoses, stalled.Type)
+		o.Reason, o.Message, o.Advice, o.Stalled = stalled.Reason, d.Cause, d.Advice, true
 	case o.Kind != "" && ready.Reason == string(reason.Steady): // The operator writes the record before the conditions.
 		o.Reason, o.Message = ready.Reason, "Quorate is about to take the next step."
 	case o.Kind != "" || meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionProgressing):
-		o.Reason, o.Message, o.Progress = ready.Reason, ready.Message, describeProgress(s.Progress)
+		d := diagnosis.ForDisplay(s.Conditions, s.Diagnoses, ready.Type)
+		o.Reason, o.Message, o.Advice, o.Progress = ready.Reason, d.Cause, d.Advice, describeProgress(s.Progress)
 	default:
 		return nil
 	}
@@ -185,9 +202,10 @@ func summarizeBackup(b *v1alpha1.EtcdBackup) Backup {
 	// Complete stays true if the data is missing or being deleted. Stalled and Reconciling exist only while they are true.
 	state := cmp.Or(meta.FindStatusCondition(conditions, v1alpha1.ConditionStalled), meta.FindStatusCondition(conditions, v1alpha1.ConditionReconciling),
 		findCondition(conditions, v1alpha1.ConditionComplete))
+	d := diagnosis.ForDisplay(conditions, b.Status.Diagnoses, state.Type)
 	return Backup{
 		Name: b.Name, Time: *cmp.Or(b.Status.StartTime, &b.CreationTimestamp), Size: b.Status.DisplaySize,
-		Reason: state.Reason, Message: state.Message, Progress: describeProgress(b.Status.Progress),
+		Reason: state.Reason, Message: d.Cause, Advice: d.Advice, Progress: describeProgress(b.Status.Progress),
 		Ready: state.Type == v1alpha1.ConditionComplete && state.Status == metav1.ConditionTrue, Stalled: state.Type == v1alpha1.ConditionStalled,
 	}
 }

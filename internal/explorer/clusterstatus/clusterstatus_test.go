@@ -12,8 +12,10 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
+	"github.com/quorate/quorate/internal/plugin/plugintest"
 )
 
 // TestBackupStates follows a backup through the conditions that the operator writes.
@@ -84,5 +86,23 @@ func TestRestoreIsNotSteady(t *testing.T) {
 	}}
 	if o := findOperation(s); o.Kind != Restore || o.Message == s.Conditions[0].Message {
 		t.Errorf("just after the restore is recorded, the operation is %+v", o)
+	}
+}
+
+// TestAdviceAppearsOnce verifies that the conditions have only the advice that the operation lacks, and that a backup has its own.
+func TestAdviceAppearsOnce(t *testing.T) {
+	c := plugintest.NewCluster("")
+	c.Status.Conditions = []metav1.Condition{
+		{Type: "Ready", Message: "One."}, {Type: "Stalled", Status: "True", Message: "One."}, {Type: "Secured", Message: "Two."},
+	}
+	c.Status.Diagnoses = plugintest.Advise(c.Status.Conditions, map[string][]advice.Advice{
+		"Ready": {advice.Resume}, "Stalled": {advice.Resume}, "Secured": {advice.Resume, advice.Wake},
+	})
+	b := &v1alpha1.EtcdBackup{ObjectMeta: c.ObjectMeta, Spec: v1alpha1.EtcdBackupSpec{ClusterName: c.Name}}
+	b.Status.Conditions, b.Status.Diagnoses = c.Status.Conditions, c.Status.Diagnoses
+	s := Read(t.Context(), plugintest.NewSession(t, nil, c, b), client.ObjectKey{Namespace: "prod", Name: c.Name})
+	if s.Operation.Message != "One." || len(s.Operation.Advice) != 1 || s.Conditions[2].Message != "Two." ||
+		len(s.Advice["Ready"]) != 0 || len(s.Advice["Secured"]) != 1 || s.Backups[0].Message != "One." || len(s.Backups[0].Advice) != 1 {
+		t.Errorf("got %+v with the operation %+v", s, s.Operation)
 	}
 }

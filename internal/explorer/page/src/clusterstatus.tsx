@@ -1,7 +1,7 @@
 // The parts of the page that come from Kubernetes.
 
-import { Message } from './components';
-import type { ClusterStatus, Condition, Operation, Progress } from './monitor';
+import { CopyButton, Message } from './components';
+import type { Advice, ClusterStatus, Condition, Operation, Progress } from './monitor';
 
 function CopyProgress({ progress: { percent, text } }: { progress: Progress }) {
   return (
@@ -11,19 +11,42 @@ function CopyProgress({ progress: { percent, text } }: { progress: Progress }) {
   );
 }
 
+// AdviceList shows alternatives, the best first.
+function AdviceList({ advice }: { advice?: Advice[] | null }) {
+  if (!advice?.length) return null;
+  return (
+    <div class="advice">
+      {advice.map(({ text, command, link, deletesData }, i) => (
+        <div key={i}>
+          <p>
+            {deletesData && <b class="deletes">Deletes data</b>} {text} {link && <Message text={`See ${link}`} />}
+          </p>
+          {command && (
+            <div class="command">
+              <code>{command}</code>
+              <CopyButton text={command} label="Copy" />
+            </div>
+          )}
+        </div>
+      ))}
+    </div>
+  );
+}
+
 function describeOperation({ kind, reason, stalled }: Operation) {
   if (stalled) return kind ? `Action required: ${kind} is stalled (${reason})` : `Action required: ${reason}`;
   return kind ? `${kind} in progress` : `In progress: ${reason}`;
 }
 
 export function OperationBanner({ operation }: { operation: Operation }) {
-  const { kind, message, stalled, noQuorum, progress } = operation;
+  const { kind, message, advice, stalled, noQuorum, progress } = operation;
   return (
     <section class={stalled ? 'operation problem' : 'operation note'} aria-label="Operation">
       <strong role="status">{describeOperation(operation)}</strong>
       <p>
         <Message text={message} />
       </p>
+      <AdviceList advice={advice} />
       {progress && <CopyProgress progress={progress} />}
       {kind && noQuorum && <small>This cluster serves no clients until its members have started.</small>}
     </section>
@@ -36,7 +59,7 @@ function conditionTone({ type, status }: Condition) {
 }
 
 // Conditions is collapsed while a banner summarizes them: most are false then, as expected.
-export function Conditions({ status: { conditions, operation } }: { status: ClusterStatus }) {
+export function Conditions({ status: { conditions, advice, operation } }: { status: ClusterStatus }) {
   if (!conditions) return null;
   return (
     <details class="records" open={!operation?.kind}>
@@ -51,6 +74,7 @@ export function Conditions({ status: { conditions, operation } }: { status: Clus
             <p>
               <span class="quiet">{condition.reason}:</span> <Message text={condition.message} />
             </p>
+            <AdviceList advice={advice?.[condition.type]} />
           </li>
         ))}
       </ul>
@@ -69,7 +93,7 @@ export function Backups({ status: { backups, backupCount = 0 } }: { status: Clus
         </p>
       )}
       <ul>
-        {backups.map(({ name, time, size, ready, stalled, reason, message, progress }) => (
+        {backups.map(({ name, time, size, ready, stalled, reason, message, advice, progress }) => (
           <li key={name}>
             <span>{name}</span>
             <span class={`health ${ready ? 'good' : stalled ? 'bad' : ''}`}>{reason ?? 'Pending'}</span>
@@ -81,6 +105,7 @@ export function Backups({ status: { backups, backupCount = 0 } }: { status: Clus
               {ready ? size : <Message text={message} />}
               {progress && <CopyProgress progress={progress} />}
             </p>
+            {!ready && <AdviceList advice={advice} />}
           </li>
         ))}
       </ul>

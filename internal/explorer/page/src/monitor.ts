@@ -46,6 +46,7 @@ effect(() => {
 
 // These types mirror internal/explorer/clusterstatus.
 export type Condition = { type: string; status: string; reason: string; message: string };
+export type Advice = { name: string; text?: string; command?: string; link?: string; deletesData?: boolean };
 export type Progress = { percent: number; text: string };
 type Backup = {
   name: string;
@@ -55,18 +56,21 @@ type Backup = {
   stalled?: boolean;
   reason?: string;
   message?: string;
+  advice?: Advice[];
   progress?: Progress;
 };
 export type Operation = {
   kind?: string;
   reason: string;
   message: string;
+  advice?: Advice[];
   stalled?: boolean;
   noQuorum?: boolean;
   progress?: Progress;
 };
 export type ClusterStatus = {
   conditions?: Condition[];
+  advice?: Record<string, Advice[] | null>;
   operation?: Operation;
   nodes?: Record<string, string>;
   joining?: Record<string, string>;

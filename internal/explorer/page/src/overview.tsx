@@ -158,7 +158,7 @@ function Alarms({ health: { alarms = [] }, isManaged }: { health: Health; isMana
           <strong>
             Alarm {name} on {alarms.flatMap((alarm) => (alarm.name === name ? alarm.member : [])).join(', ')}
           </strong>
-          <p>{isManaged ? 'The condition Ready has the next step.' : alarmAdvice[name]}</p>
+          {!isManaged && <p>{alarmAdvice[name]}</p>}
         </div>
       ))}
     </>
