@@ -241,6 +241,11 @@ type RestorePoint struct {
 	// +kubebuilder:validation:MaxLength=215
 	// +optional
 	LastSegment string `json:"lastSegment,omitempty"`
+
+	// Name of a backup that was not used because it has another history than the archive, as after a volume was reverted.
+	// +kubebuilder:validation:MaxLength=215
+	// +optional
+	OtherHistory string `json:"otherHistory,omitempty"`
 }
 
 // RestoreRecord is the record of an EtcdRestore in the status of an EtcdCluster.

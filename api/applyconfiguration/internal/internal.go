@@ -1751,6 +1751,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: lastSegment
       type:
         scalar: string
+    - name: otherHistory
+      type:
+        scalar: string
     - name: revision
       type:
         scalar: numeric

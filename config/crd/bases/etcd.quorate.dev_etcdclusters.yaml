@@ -5326,6 +5326,12 @@ spec:
                                   that was merged into the backup.
                                 maxLength: 215
                                 type: string
+                              otherHistory:
+                                description: Name of a backup that was not used because
+                                  it has another history than the archive, as after
+                                  a volume was reverted.
+                                maxLength: 215
+                                type: string
                               revision:
                                 description: The last revision that is restored. Without
                                   the archive, a lower bound.
@@ -5583,6 +5589,12 @@ spec:
                           lastSegment:
                             description: Name of the last segment of the archive that
                               was merged into the backup.
+                            maxLength: 215
+                            type: string
+                          otherHistory:
+                            description: Name of a backup that was not used because
+                              it has another history than the archive, as after a
+                              volume was reverted.
                             maxLength: 215
                             type: string
                           revision:

@@ -1371,6 +1371,11 @@ spec:
                       merged into the backup.
                     maxLength: 215
                     type: string
+                  otherHistory:
+                    description: Name of a backup that was not used because it has
+                      another history than the archive, as after a volume was reverted.
+                    maxLength: 215
+                    type: string
                   revision:
                     description: The last revision that is restored. Without the archive,
                       a lower bound.

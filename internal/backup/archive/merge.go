@@ -26,6 +26,9 @@ const (
 // ErrBaseCompacted means that the base has later writes than the target, and no longer has the history of the target.
 var ErrBaseCompacted = errors.New("etcd compacted that revision while the backup was made")
 
+// ErrOtherHistory means that the base has other records than a segment for the same revision.
+var ErrOtherHistory = errors.New("the backup")
+
 // Target selects the state that Merge writes.
 type Target struct {
 	Revision int64
@@ -143,13 +146,13 @@ func (m *merger) visitRecords(ctx context.Context, visit func(records.Record) er
 		}
 		for r := range batch.All() {
 			if m.contradictsBase(r) {
-				return &SegmentError{name, newConflictError("the backup", r.Revision()-1)}
+				return &SegmentError{name, newConflictError(ErrOtherHistory, r.Revision()-1)}
 			}
 			if r.Revision() <= reached || r.Revision() > m.target.Revision {
 				continue
 			}
 			if err := visit(r); errors.Is(err, errWrongVersion) {
-				return &SegmentError{name, newConflictError("the earlier changes", r.Revision()-1)}
+				return &SegmentError{name, newConflictError(errors.New("the earlier changes"), r.Revision()-1)}
 			} else if err != nil {
 				return err
 			}

@@ -45,6 +45,8 @@ type Segment struct {
 	Marks []records.Mark
 	// Content is the concatenation of the encoded batches from Name.After to Name.Last, without gap or overlap. It may be empty.
 	Content []byte
+	// Diverged is true for the empty segment with which an archiver records that the members do not continue the archive.
+	Diverged bool
 }
 
 // Header is the part of a stored segment that can be read without an identity.
@@ -55,6 +57,7 @@ type Header struct {
 	Marks       []records.Mark           `json:"marks,omitempty"`
 	Compression backupformat.Compression `json:"compression"`
 	Encrypted   bool                     `json:"encrypted,omitempty"`
+	Diverged    bool                     `json:"diverged,omitempty"`
 	// ContentBytes is the size of Segment.Content.
 	ContentBytes int64 `json:"contentBytes"`
 	// SHA256 covers the stored content. A checksum of the plain content would let a reader of the store guess short values.
@@ -73,7 +76,7 @@ func (s Segment) Batches() iter.Seq[records.Batch] {
 // Encode returns the object to store at s.Name.Key(). signer may be nil. It fails for a segment that could not be read again.
 func (s Segment) Encode(o stream.Options, signer ed25519.PrivateKey) ([]byte, error) {
 	h := Header{
-		Key: s.Name.Key(), Timeline: s.Timeline, Previous: s.Previous, Marks: s.Marks,
+		Key: s.Name.Key(), Timeline: s.Timeline, Previous: s.Previous, Marks: s.Marks, Diverged: s.Diverged,
 		Compression: o.Compression, Encrypted: o.Encrypted(), ContentBytes: int64(len(s.Content)),
 	}
 	if err := h.validate(s.Name); err != nil {
@@ -143,7 +146,7 @@ func (s Stored) Decode(ids stream.Identities) (Segment, error) {
 	if err != nil {
 		return Segment{}, err
 	}
-	segment := Segment{Name: s.name, Timeline: s.Timeline, Previous: s.Previous, Marks: s.Marks, Content: content}
+	segment := Segment{Name: s.name, Timeline: s.Timeline, Previous: s.Previous, Marks: s.Marks, Content: content, Diverged: s.Diverged}
 	return segment, segment.validateContent()
 }
 

@@ -71,7 +71,7 @@ func (s *Spool) compareOverlap(segment Segment) error {
 	i := slices.IndexFunc(s.entries, func(e spoolEntry) bool { return e.name.Last == s.reached })
 	earlier, err := s.read(s.entries[i], nil)
 	if err == nil && hashRecords(earlier, after, last) != hashRecords(segment, after, last) {
-		return &SegmentError{segment.Name, newConflictError("another segment", after)}
+		return &SegmentError{segment.Name, newConflictError(errors.New("another segment"), after)}
 	}
 	return err
 }
@@ -111,8 +111,8 @@ func (s *Spool) visitBatches(visit func(backupformat.SegmentName, records.Batch)
 	return nil
 }
 
-func newConflictError(other string, after int64) error {
-	return backupformat.Damaged.Errorf("its changes after revision %d contradict %s, as happens after volumes were copied or reverted", after, other)
+func newConflictError(other error, after int64) error {
+	return backupformat.Damaged.Errorf("its changes after revision %d contradict %w, as happens after volumes were copied or reverted", after, other)
 }
 
 func wrapDiskError(err error) error {

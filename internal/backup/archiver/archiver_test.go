@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"os"
 	"slices"
 	"testing"
 	"time"
@@ -216,17 +215,10 @@ func TestRevertedVolume(t *testing.T) {
 	skipIfShort(t)
 	f := newFixture(t, 1)
 	stop, m, copied := f.startWithBase(), f.Members[0], t.TempDir()
-	restartAfterCopy := func(to, from string) {
-		m.Stop()
-		must(t, os.RemoveAll(to))
-		must(t, os.CopyFS(to, os.DirFS(from)))
-		must(t, m.Start())
-		must(t, f.AwaitReady(t.Context()))
-	}
-	restartAfterCopy(copied, m.Config.Dir)
+	f.restartAfterCopy(copied, m.Config.Dir)
 	end := f.put(10)
 	f.awaitStored(end)
-	restartAfterCopy(m.Config.Dir, copied)
+	f.restartAfterCopy(m.Config.Dir, copied)
 	f.awaitReason(backupformat.ArchiveDiverged)
 	f.await("new writes", func() bool { return f.put(10) > end })
 	stop()

@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/job"
+	"github.com/quorate/quorate/internal/lib/records"
 )
 
 const (
@@ -60,22 +61,40 @@ type writer struct {
 func (w *writer) run(ctx context.Context) {
 	defer w.closeStore()
 	w.retry(ctx, func(keys Keys) error { return w.resume(ctx, keys) })
-	for isPolling := true; isPolling && ctx.Err() == nil; {
+	for isPolling, hasDiverged := true, false; isPolling && ctx.Err() == nil; {
 		select {
 		case _, isPolling = <-w.polled:
 		case <-time.After(2 * pollInterval): // A hanging poll must not delay the writes that were read before it.
 		}
 		var segment cutSegment
-		var ok bool
+		var ok, hasJustDiverged bool
 		w.withLock(func() {
-			if now := time.Now(); !isPolling || w.buffer.isDue(w.Interval, now) {
+			now := time.Now()
+			if hasJustDiverged = !hasDiverged && w.members.choose(now) == nil; !isPolling || hasJustDiverged || w.buffer.isDue(w.Interval, now) {
 				segment, ok = w.buffer.cut(now)
 			}
 		})
 		if ok {
 			w.write(ctx, segment)
 		}
+		if hasJustDiverged {
+			w.recordDivergence(ctx)
+			hasDiverged = true
+		}
 	}
+}
+
+// recordDivergence ends the archive with an empty segment, which tells a restore that later backups are no bases. Their revisions
+// cannot show that once the cluster has written past the archive. The segment adds a millisecond, to have a name of its own.
+func (w *writer) recordDivergence(ctx context.Context) {
+	if w.previous.Last == 0 {
+		return
+	}
+	var s cutSegment
+	w.withLock(func() { s.completeAfter = w.buffer.completeAfter })
+	s.Name = backupformat.SegmentName{After: w.previous.Last, Last: w.previous.Last, Time: w.previous.Time.Add(time.Millisecond)}
+	s.Marks, s.Diverged = []records.Mark{{Revision: s.Name.Last, UnixMilli: s.Name.Time.UnixMilli()}}, true
+	w.write(ctx, s)
 }
 
 func (w *writer) write(ctx context.Context, s cutSegment) {

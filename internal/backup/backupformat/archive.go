@@ -78,6 +78,8 @@ type Point struct {
 	LastSegment string `json:"lastSegment,omitempty"`
 	// Segments is the number of segments that are needed.
 	Segments int `json:"segments,omitempty"`
+	// OtherHistory names, without its directory, the newest backup that has another history of the timeline. It selects nothing.
+	OtherHistory string `json:"otherHistory,omitempty"`
 }
 
 // Period is a part of a timeline in which every revision can be restored. It begins with a backup.

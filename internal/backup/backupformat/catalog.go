@@ -55,4 +55,6 @@ type CatalogEntry struct {
 	WithoutQuorum bool `json:"withoutQuorum,omitempty"`
 	// Period is set for a backup with which a period of the archive begins. Later backups within that period have none.
 	Period *Period `json:"period,omitempty"`
+	// DivergedFrom is the end of its timeline's archive, if the backup has another history than that.
+	DivergedFrom *Point `json:"divergedFrom,omitempty"`
 }

@@ -148,7 +148,7 @@ func TestArchiveOfAnotherBase(t *testing.T) {
 	a.putSegments(15, 20)
 	a.value = "of a reverted volume"
 	newest := a.saveBase(17, 2, 17)
-	a.wantRefusal(a.selector, backupformat.Damaged, 17)
+	a.wantRefusal(a.selector, backupformat.Damaged, 20)
 	a.put(1, newest.DataKey(), []byte("damaged"))
 	a.wantRefusal(a.selector, backupformat.Damaged, 20)
 }

@@ -27,6 +27,8 @@ type candidate struct {
 	// fork is set if this is no stored backup, but the first state of a timeline. Name is then that of the
 	// backup from which the state is merged.
 	fork *fork
+	// divergedFrom is the end of its timeline's archive, if the backup has another history than that.
+	divergedFrom *backupformat.Point
 }
 
 // lastSeen returns the last time at which the backup's cluster is known to have run, even if it was idle.

@@ -38,6 +38,11 @@ func (r Reader) Check(ctx context.Context, request backupformat.Request, keysErr
 	}
 	if check.ExpireArchiveOf != "" {
 		retention := archive.Retention{ScheduleUID: check.ExpireArchiveOf, Series: check.Series, Timeline: request.Timeline, KeepFor: check.KeepArchiveFor}
+		var diverged map[string]*backupformat.Point
+		if diverged, err = r.findDiverged(ctx, inv); err != nil {
+			return err
+		}
+		listing.Backups = withoutDiverged(listing.Backups, diverged)
 		result.ExpiredSegments, result.UnknownSegments, err = expireSegments(ctx, r.Store, retention.SelectExpired(inv.Segments, listing, time.Now()))
 	}
 	if err = cmp.Or(err, cleanErr); store.IsRefusal(err) {

@@ -108,6 +108,9 @@ func (r Reader) planFork(ctx context.Context, found view, t timeline.Record) (*f
 	bases := slices.DeleteFunc(slices.Clone(found.backups), func(c candidate) bool {
 		return c.problem != nil || c.Timeline.ID != t.Ancestors[0] || c.Revision > t.ForkRevision
 	})
+	if slices.ContainsFunc(bases, candidate.isDiverged) { // The record of a fork does not say which history it continues.
+		return nil, backupformat.NotArchived.Errorf("it began with revision %d of timeline %s, which has two histories", t.ForkRevision, t.Ancestors[0])
+	}
 	if len(bases) == 0 && len(segments) > 0 && segments[0].After <= t.ForkRevision {
 		// The parent is a fork without a backup too. Each step begins at a lower revision, so the recursion ends.
 		if parent, err := r.findFork(ctx, found, t.Ancestors[0]); err == nil {
@@ -124,7 +127,7 @@ func (r Reader) planFork(ctx context.Context, found view, t timeline.Record) (*f
 		} else if needed == 0 {
 			continue
 		}
-		return &fork{t.ID, base, mergePlan{connected[:needed], archive.Target{Revision: t.ForkRevision, FirstRevision: t.FirstRevision}}}, nil
+		return &fork{t.ID, base, mergePlan{segments: connected[:needed], target: archive.Target{Revision: t.ForkRevision, FirstRevision: t.FirstRevision}}}, nil
 	}
 	return nil, backupformat.NotArchived.Errorf("it began with revision %d of timeline %s, which this store cannot restore", t.ForkRevision, t.Ancestors[0])
 }

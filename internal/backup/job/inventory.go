@@ -145,13 +145,17 @@ func (r Reader) Catalog(ctx context.Context, dir string) (entries []backupformat
 		return nil, err
 	}
 	bases := slices.DeleteFunc(inv.Listing().Backups, func(m backupformat.Manifest) bool { return r.Trust.checkTrusted(r.Store, m) != nil })
-	periods := inv.Segments.Periods(bases)
+	diverged, err := r.findDiverged(ctx, inv)
+	if err != nil {
+		return nil, err
+	}
+	periods := inv.Segments.Periods(withoutDiverged(bases, diverged))
 	for _, c := range inv.backups {
 		entry := backupformat.CatalogEntry{
 			Name: c.Name, CreatedAt: c.CreatedAt, Timeline: c.TimelineID(), Lineage: c.Timeline.Lineage,
 			Revision: c.Revision, Size: c.Plain.Size, SHA256: c.Plain.SHA256, Encrypted: c.Encryption != nil,
 			Signed: slices.ContainsFunc(r.Trust.SignedBy, c.SignedBy), Verification: c.Verification, EtcdVersion: c.EtcdVersion,
-			WithoutQuorum: c.Member.Name == "",
+			WithoutQuorum: c.Member.Name == "", DivergedFrom: diverged[c.Name],
 		}
 		if period, ok := periods[c.Name]; ok {
 			entry.Period = &period
@@ -186,12 +190,16 @@ func (r Reader) readView(ctx context.Context, dir string, exclude []string) (fou
 	if err != nil {
 		return found, err
 	}
+	diverged, err := r.findDiverged(ctx, inv)
+	if err != nil {
+		return found, err
+	}
 	found = view{backups: inv.backups.without(exclude), exclude: exclude, manifests: len(inv.backups), hasData: len(inv.data) > 0}
 	found.segments = inv.Segments.Filter(func(n backupformat.SegmentName) bool {
 		return len(exclude) == 0 || !slices.Contains(exclude, n.Timeline.String())
 	})
 	for i, c := range found.backups {
-		if c.problem == nil {
+		if found.backups[i].divergedFrom = diverged[c.Name]; c.problem == nil {
 			found.backups[i].problem = r.Trust.checkTrusted(r.Store, c.Manifest)
 		}
 	}
@@ -211,6 +219,9 @@ func (found view) periods() (periods []backupformat.Period) {
 	for _, c := range found.backups {
 		if c.problem == nil {
 			connected, _ := found.segments.Continue(c.Manifest, found.exclude)
+			if c.isDiverged() {
+				connected = nil
+			}
 			periods = append(periods, archive.PeriodOf(c.Manifest, connected))
 		}
 	}

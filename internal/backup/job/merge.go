@@ -147,6 +147,8 @@ func (r Reader) openMerged(ctx context.Context, s selected) (src *SnapshotReader
 	switch {
 	case errors.Is(err, archive.ErrBaseCompacted):
 		return nil, FetchResult{}, fmt.Errorf("%w. To start from the backup before it, %s", err, excludeAdvice([]string{path.Base(base.Name)}))
+	case errors.Is(err, archive.ErrOtherHistory):
+		return nil, FetchResult{}, explainContradiction(err, *base)
 	case err != nil:
 		return nil, FetchResult{}, addSegmentAdvice(err, s.base.Manifest, s.plan.segments, !s.plan.target.AtLeastBase)
 	case s.SHA256 != "" && s.SHA256 != fetched.Plain.SHA256: // It is the checksum of the result, and not of the base.

@@ -18,6 +18,8 @@ import (
 type mergePlan struct {
 	segments archive.Index
 	target   archive.Target
+	// otherHistory is that of backupformat.Point.
+	otherHistory string
 }
 
 // point returns nil for the zero plan.
@@ -26,7 +28,7 @@ func (p mergePlan) point() *backupformat.Point {
 		return nil
 	}
 	point := &backupformat.Point{Revision: p.target.Revision, Time: p.target.Time.UTC().Truncate(time.Millisecond), Segments: len(p.segments)}
-	if len(p.segments) > 0 {
+	if point.OtherHistory = p.otherHistory; len(p.segments) > 0 {
 		point.LastSegment = p.segments[len(p.segments)-1].Base()
 	}
 	return point
@@ -60,7 +62,7 @@ func (r Reader) planMerge(ctx context.Context, s backupformat.Selection, found v
 }
 
 func planToEnd(connected archive.Index) mergePlan {
-	return mergePlan{connected, archive.Target{Revision: connected.LastRevision(), Time: connected.End(), AtLeastBase: true}}
+	return mergePlan{segments: connected, target: archive.Target{Revision: connected.LastRevision(), Time: connected.End(), AtLeastBase: true}}
 }
 
 func (r Reader) planToRevision(ctx context.Context, base candidate, connected archive.Index, revision int64) (mergePlan, error) {
@@ -69,13 +71,14 @@ func (r Reader) planToRevision(ctx context.Context, base candidate, connected ar
 	}
 	last := slices.IndexFunc(connected, func(n backupformat.SegmentName) bool { return n.Last >= revision })
 	at, err := r.findTime(ctx, connected[last], revision)
-	return mergePlan{connected[:last+1], archive.Target{Revision: revision, Time: at}}, err
+	return mergePlan{segments: connected[:last+1], target: archive.Target{Revision: revision, Time: at}}, err
 }
 
 func (r Reader) planToTime(ctx context.Context, base backupformat.Manifest, connected archive.Index, at time.Time) (mergePlan, error) {
 	start := records.Mark{Revision: base.Revision, UnixMilli: min(at.UnixMilli(), archive.PeriodOf(base, nil).From.UnixMilli())}
 	mark, err := r.findMarkInRun(ctx, connected, start, at)
-	return mergePlan{connected[:findFirstReaching(connected, at)+1], archive.Target{Revision: mark.Revision, Time: time.UnixMilli(mark.UnixMilli)}}, err
+	target := archive.Target{Revision: mark.Revision, Time: time.UnixMilli(mark.UnixMilli)}
+	return mergePlan{segments: connected[:findFirstReaching(connected, at)+1], target: target}, err
 }
 
 // repeatPlan returns the base and the plan with which an earlier Job has reached a point from a backup.

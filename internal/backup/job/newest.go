@@ -77,8 +77,9 @@ func (r Reader) resolve(ctx context.Context, selection backupformat.Selection) (
 	if s.found, err = r.listCandidates(ctx, selection); err != nil {
 		return s, err
 	}
-	if s.base, err = filterByMoment(selection, s.found.backups).selectNewest(); err == nil && s.base.problem == nil {
+	if s.base, err = s.found.selectBase(selection); err == nil && s.base.problem == nil {
 		s.plan, err = r.planMerge(ctx, selection, s.found, s.base)
+		s.plan.otherHistory = s.found.findOtherHistory(s.base)
 	} else if s.HasMoment() && !s.base.archivedUntil.IsZero() && ReasonOf(s.base.problem) == backupformat.NotTrusted {
 		s.base.problem = fmt.Errorf("%w. %s", s.base.problem, archiveConsentAdvice)
 	}
@@ -98,7 +99,7 @@ func endsBefore(s backupformat.Selection, m backupformat.Manifest) bool {
 func (r Reader) describeFallback(ctx context.Context, s selected) string {
 	for exclude := []string{path.Base(s.base.Name)}; len(exclude) <= maxUnusable; {
 		found := s.found
-		found.backups = slices.DeleteFunc(found.backups.without(exclude), func(c candidate) bool { return c.fork != nil })
+		found.backups = slices.DeleteFunc(found.backups.without(exclude), func(c candidate) bool { return c.fork != nil || c.isDiverged() })
 		err := r.addForks(ctx, s.Selection, &found)
 		remaining := filterByMoment(s.Selection, found.backups)
 		if err == nil && len(remaining) == 0 {

@@ -20,7 +20,10 @@ var recoveryRefusals = []backupformat.Reason{backupformat.NotTrusted, backupform
 // nil. An error means that the store could not be read.
 func (r Reader) CheckRecovery(ctx context.Context, selection backupformat.Selection, newest *backupformat.Manifest) (backupformat.Recovery, error) {
 	s, err := r.resolve(ctx, selection)
-	switch {
+	switch histories, _ := errors.AsType[*historiesError](err); {
+	case histories != nil:
+		histories.isRunning = newest != nil && newest.Timeline.ID == histories.diverged.Timeline.ID
+		return backupformat.Recovery{Problem: histories.Error()}, nil
 	case err != nil:
 	case s.base.problem != nil:
 		err = fmt.Errorf("%w. To skip it, %s", s.base.problem, excludeAdvice([]string{path.Base(s.base.Name)}))

@@ -42,7 +42,7 @@ func (r Reader) verifyArchive(ctx context.Context, base candidate, exclude []str
 	want, err := hashKeys(base, mergePlan{target: target})
 	got := want
 	if err == nil {
-		got, err = hashKeys(previous, mergePlan{between, target})
+		got, err = hashKeys(previous, mergePlan{segments: between, target: target})
 	}
 	switch {
 	case errors.Is(err, archive.ErrBaseCompacted), ReasonOf(err) == backupformat.NoBackup, ReasonOf(err) == backupformat.ColdStorage:

@@ -42,6 +42,9 @@ func (c *Client) Select(ctx context.Context, selection backupformat.Selection) (
 	r, err := call[backupformat.Recovery](ctx, c, PathSelect, selection, nil)
 	words := strings.FieldsFunc(bounds.Truncate(r.Problem, maxProblemBytes), func(r rune) bool { return !strconv.IsPrint(r) })
 	r.Backup, r.Problem = bounds.SanitizeText(r.Backup), strings.Join(words, " ")
+	if r.Point != nil {
+		r.Point.OtherHistory = bounds.SanitizeText(r.Point.OtherHistory)
+	}
 	return r, err
 }
 

@@ -38,6 +38,7 @@ func (o Observer) ObserveArchive(ctx context.Context, s *v1alpha1.EtcdBackupSche
 	}
 	obs, c := &res.Observation, of.Cluster
 	obs.Enabled, obs.SchedulePlan, obs.Status, obs.Condition = true, of.Observation, s.Status.Record.Archive, ArchivingCondition(s)
+	obs.Namespace = s.Namespace
 	schedules, err := o.ListSchedulesOf(ctx, client.ObjectKey{Namespace: s.Namespace, Name: s.Spec.ClusterName})
 	if oldest := observe.FindArchivingSchedule(schedules); oldest != nil && oldest.Name != s.Name {
 		obs.OlderSchedule = oldest.Name

@@ -124,7 +124,9 @@ func (o *Observer) ObserveRestore(ctx context.Context, c *v1alpha1.EtcdCluster, 
 	}
 	if from != nil && from.Reached != nil && from.Name != "" {
 		p := from.Reached
-		out.Reached = &state.RestorePoint{UnixMilli: p.Time.UnixMilli(), Revision: p.Revision, FromArchive: p.FromArchive, LastSegment: p.LastSegment}
+		out.Reached = &state.RestorePoint{
+			UnixMilli: p.Time.UnixMilli(), Revision: p.Revision, FromArchive: p.FromArchive, LastSegment: p.LastSegment, OtherHistory: p.OtherHistory,
+		}
 		out.BackupSource.Location = describeSelectedBackup(*from, from.Name)
 	}
 	if record := c.Status.Record.Restore; record == nil || record.UID != out.UID {

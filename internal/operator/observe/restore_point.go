@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// maxSegmentNameLength is the API server's limit for RestorePoint.LastSegment.
+// maxSegmentNameLength is the API server's limit for the names in a RestorePoint.
 const maxSegmentNameLength = 215
 
 // newRestorePoint returns the state that a Job has read. The result must have a manifest.
@@ -22,6 +22,7 @@ func newRestorePoint(r *backupformat.Result) *v1alpha1.RestorePoint {
 		return &v1alpha1.RestorePoint{
 			Time: metav1.NewMicroTime(p.Time.Truncate(time.Millisecond)), Revision: p.Revision,
 			FromArchive: true, LastSegment: bounds.Truncate(p.LastSegment, maxSegmentNameLength),
+			OtherHistory: bounds.Truncate(bounds.SanitizeText(p.OtherHistory), maxSegmentNameLength),
 		}
 	}
 	return &v1alpha1.RestorePoint{Time: metav1.NewMicroTime(r.Manifest.CreatedAt.Truncate(time.Second)), Revision: r.Manifest.Revision}

@@ -11,6 +11,8 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -23,6 +25,9 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s decisi
 		return out
 	}
 	out.ObservedGeneration = r.Generation
+	if other := describeOtherHistory(r, cluster, s); !other.IsEmpty() {
+		s.Message += " " + other.In(advice.Scope{Namespace: r.Namespace, Cluster: r.Spec.ClusterName}).String()
+	}
 	complete := metav1.Condition{Type: v1alpha1.ConditionComplete, Status: ConditionStatus(s.Complete), Reason: string(s.Reason), Message: s.Message}
 	SetCondition(&out.Conditions, complete, r.Generation, now)
 	if s.Failed {
@@ -63,6 +68,19 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s decisi
 	return out
 }
 
+// describeOtherHistory returns a note for the dry run or the result of a restore that leaves out a diverged backup.
+func describeOtherHistory(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s decision.RestoreStatus) message.Message {
+	p := toRestorePoint(s.PreviewedPoint)
+	if s.Complete && cluster != nil && cluster.Status.Record.Restore != nil && cluster.Status.Record.Restore.UID == string(r.UID) {
+		p = cluster.Status.Record.Restore.Reached
+	}
+	if p == nil || p.OtherHistory == "" {
+		return message.Message{}
+	}
+	return message.Newf("The backup %s has another history than the archive, as after a volume was reverted, and is not used", p.OtherHistory).
+		Advise(advice.RestoreOtherHistory.With("backup", p.OtherHistory).Proven()).AsNote()
+}
+
 func isDryRunResult(r reason.Reason) bool { return r == reason.DryRun || r == reason.DryRunBlocked }
 
 func hasDryRunResult(r *v1alpha1.EtcdRestore) bool {
@@ -76,6 +94,7 @@ func toRestorePoint(p *state.RestorePoint) *v1alpha1.RestorePoint {
 	}
 	return &v1alpha1.RestorePoint{
 		Time: metav1.NewMicroTime(time.UnixMilli(p.UnixMilli)), Revision: p.Revision, FromArchive: p.FromArchive, LastSegment: p.LastSegment,
+		OtherHistory: p.OtherHistory,
 	}
 }
 

@@ -19,6 +19,8 @@ type RestorePointApplyConfiguration struct {
 	FromArchive *bool `json:"fromArchive,omitempty"`
 	// Name of the last segment of the archive that was merged into the backup.
 	LastSegment *string `json:"lastSegment,omitempty"`
+	// Name of a backup that was not used because it has another history than the archive, as after a volume was reverted.
+	OtherHistory *string `json:"otherHistory,omitempty"`
 }
 
 // RestorePointApplyConfiguration constructs a declarative configuration of the RestorePoint type for use with
@@ -56,5 +58,13 @@ func (b *RestorePointApplyConfiguration) WithFromArchive(value bool) *RestorePoi
 // If called multiple times, the LastSegment field is set to the value of the last call.
 func (b *RestorePointApplyConfiguration) WithLastSegment(value string) *RestorePointApplyConfiguration {
 	b.LastSegment = &value
+	return b
+}
+
+// WithOtherHistory sets the OtherHistory field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the OtherHistory field is set to the value of the last call.
+func (b *RestorePointApplyConfiguration) WithOtherHistory(value string) *RestorePointApplyConfiguration {
+	b.OtherHistory = &value
 	return b
 }

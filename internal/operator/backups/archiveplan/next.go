@@ -34,7 +34,7 @@ func Next(o Observation, now time.Time) (d Decision) {
 		if !o.Job.Created.IsZero() && !o.Hibernating { // Members accept writes until they have stopped.
 			d.Action = Stop
 		}
-		d.Status.WaitingSince = nil
+		d.Status.WaitingSince, d.Backups.KeepBases = nil, o.Rewound
 		return d
 	}
 	if d.Status.Scope != o.Scope {
@@ -43,6 +43,7 @@ func Next(o Observation, now time.Time) (d Decision) {
 	d.Action = o.planJob(now)
 	if fault, isCertain := o.diagnose(now); fault.Reason != "" {
 		o.awaitArchiver(&d, fault, isCertain, now)
+		d.Backups.KeepBases = o.mayHaveDiverged()
 	} else {
 		d.Status.WaitingSince, d.RequeueAfter = nil, steadyPollInterval
 		o.planBase(&d, now)
@@ -85,7 +86,8 @@ func (o Observation) findBlocker() metav1.Condition {
 	var cause string
 	switch problem := cmp.Or(o.SchedulePlan.StoreProblem, o.SchedulePlan.TemplateProblem); {
 	case o.Rewound:
-		cause = "The cluster went back in time, so its writes would contradict the archive: see its condition Ready"
+		return newCondition(metav1.ConditionFalse, reason.ArchiveBlocked,
+			o.describeDivergence("The cluster went back in time, so its writes would contradict the archive, and none is archived. See its condition Ready first"))
 	case o.SchedulePlan.SpecError != "":
 		cause = "spec." + o.SchedulePlan.SpecError
 	case problem != nil:
@@ -132,6 +134,9 @@ func (o Observation) diagnose(now time.Time) (_ metav1.Condition, isCertain bool
 	switch r := o.Report; {
 	case r == nil || now.Sub(r.Received) > maxReportAge || o.Job.Ended:
 		return newCondition(metav1.ConditionFalse, reason.ArchiverDown, o.explainSilence()), o.Job.CreateError != ""
+	case r.Failure == backupformat.ArchiveDiverged:
+		return newCondition(metav1.ConditionFalse, why,
+			o.describeDivergence("The archive has writes that the cluster lacks (ArchiveDiverged), as after a volume was reverted. No new write is archived")), false
 	case r.Failure != "":
 		message, isCertain = fmt.Sprintf("The archiver cannot store new writes (%s).%s", r.Failure, failureAdvice[r.Failure]), r.Failure.IsPermanent()
 	case r.OtherTimeline != "":
@@ -214,8 +219,6 @@ func (o Observation) isRetrying(now time.Time) bool {
 
 // failureAdvice has the next step for the failures for which the archiver's log has none.
 var failureAdvice = map[backupformat.Reason]string{
-	backupformat.ArchiveDiverged: " The archive has writes that the cluster lacks. " +
-		"Begin a new timeline with an EtcdRestore: from the store to get them back, or from a new backup to keep the current data.",
 	backupformat.ClockSkew: " Synchronize the clocks of the nodes.",
 	backupformat.UnknownFormat: " The archive ends with a segment of a newer format, and was left unchanged. " +
 		"Upgrade Quorate to the release that wrote it, or a later one.",

@@ -15,6 +15,8 @@ type Observation struct {
 	// Enabled is true if the schedule has spec.archive. Otherwise only Job is set.
 	Enabled      bool
 	SchedulePlan scheduleplan.Observation
+	// Namespace is that of the schedule.
+	Namespace string
 	// OlderSchedule names the schedule that archives the cluster instead, or is empty.
 	OlderSchedule string
 	// HasTimeline is true if the status of the cluster has its timeline, and Rewound if it has a rewind.

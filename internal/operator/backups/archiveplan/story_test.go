@@ -57,7 +57,8 @@ func newStory(t *testing.T) *story {
 	}
 	now := time.Date(2026, 11, 28, 10, 0, 10, 0, time.UTC)
 	return &story{t: t, now: now, Observation: Observation{
-		Enabled: true, HasTimeline: true, HasCertificate: true, AgentsAnswer: true, Scope: "a", EtcdVersion: "3.6", Job: Job{Name: "nightly-archive"},
+		Namespace: "default",
+		Enabled:   true, HasTimeline: true, HasCertificate: true, AgentsAnswer: true, Scope: "a", EtcdVersion: "3.6", Job: Job{Name: "nightly-archive"},
 		SchedulePlan: scheduleplan.Observation{
 			Cluster: scheduleplan.Cluster{Name: "demo", Found: true, Formed: true}, Created: now, Schedule: timetable.Spec{Schedule: "nightly", Slots: slots},
 		},

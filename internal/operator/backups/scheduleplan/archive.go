@@ -10,6 +10,8 @@ type ArchiveNeeds struct {
 	Delay bool
 	// BaseDue is true if a backup should be made at once.
 	BaseDue bool
+	// KeepBases is true if new backups may have another history than the archive. They must not let its bases expire then.
+	KeepBases bool
 	// CheckAfter asks for a store check that starts after this time, because another timeline may have blocked a recovery.
 	CheckAfter time.Time
 }

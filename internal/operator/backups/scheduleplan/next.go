@@ -2,6 +2,7 @@ package scheduleplan
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -166,6 +167,9 @@ func (o Observation) pruneExpired(d *Decision, now time.Time) {
 	for _, b := range backups {
 		candidates = append(candidates, b.Backup)
 		retainData[b.Name] = b.RetainData
+	}
+	if o.Archive.KeepBases {
+		o.Policy.ArchiveFor = math.MaxInt64
 	}
 	for _, v := range retention.Evaluate(candidates, o.Policy, now) {
 		if !v.Delete || slices.Contains(o.BackupsInUse, v.Backup.Name) {

@@ -48,6 +48,8 @@ func describeLoss(c *state.Cluster, request *state.RestoreRequest) string {
 	case c.HasTwoHistories():
 		return "All writes that the backup lacks would be lost. They cannot be counted, because the cluster has two histories. " +
 			"First save the data of any member that its condition Stalled names."
+	case request.Reached != nil && request.Reached.OtherHistory != "":
+		return "All writes that the archive lacks would be lost. They cannot be counted, because its timeline has two histories."
 	case revision == 0:
 		return lost + ". No member reports its revision, so they cannot be counted."
 	case request.BackupTimeline == 0:

@@ -46,10 +46,11 @@ type RestoreRequest struct {
 
 // RestorePoint mirrors v1alpha1.RestorePoint.
 type RestorePoint struct {
-	UnixMilli   int64
-	Revision    int64
-	FromArchive bool
-	LastSegment string
+	UnixMilli    int64
+	Revision     int64
+	FromArchive  bool
+	LastSegment  string
+	OtherHistory string
 }
 
 // Verification is the state of the Job that reads a whole backup before the cluster is stopped to restore it.

@@ -166,6 +166,9 @@ func (o *restoreOptions) resolve(ctx context.Context, sess *session.Session, c *
 	}
 	o.backup = selected.Object
 	o.source, o.backupSummary = selected.BackupSelector(), selected.Describe(time.Now())+adviseOnArchive(o.request, selected)
+	if p := selected.Point; p != nil && p.OtherHistory != "" && o.into != "" { // For a restore in place, the operator says this.
+		o.backupSummary += ". A later backup has another history, as after a volume was reverted. For that, use --backup " + p.OtherHistory
+	}
 	return nil
 }
 

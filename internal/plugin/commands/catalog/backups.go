@@ -3,6 +3,7 @@ package catalog
 import (
 	"cmp"
 	"context"
+	"path"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -97,6 +98,7 @@ func run(ctx context.Context, sess *session.Session, o options) error {
 		selection, l.selector = backuppod.SelectForBootstrap(c), "A recovery of "+source
 	} else if source != "" {
 		selection, l.selector = backuppod.Select(c, v1alpha1.BackupSelector{}), "No bootstrap of "+source+" reads this store. A recovery from it"
+		selection.NewCluster = path.Clean(selection.Dir())
 	}
 	jobs := &storejob.Jobs{Session: sess, Image: o.image}
 	defer jobs.Close()

@@ -243,3 +243,22 @@ func TestListShowsPeriods(t *testing.T) {
 	plugintest.Must(t, run(t.Context(), sess, options{cluster: "demo", timeout: time.Minute}))
 	plugintest.RequireOutput(t, sess, "prod/demo c2 2026-11-28T03:00:03Z 2026-11-28T04:00:02Z 42-90", "the archive up to 2026-11-28T04:00:02.5Z")
 }
+
+func TestListTwoHistories(t *testing.T) {
+	end := &backupformat.Point{Revision: 284, Time: time.Date(2026, 11, 28, 3, 0, 2, 5e8, time.UTC)}
+	sess := plugintest.NewSession(t, nil)
+	l := listing{store: plugintest.NewStore("main")}
+	l.store.Namespace, l.Entries = "prod", []backupformat.CatalogEntry{
+		{Name: "prod/demo/newest.u3", Timeline: 0xc1, Revision: 300, DivergedFrom: end},
+		{Name: "prod/demo/later.u2", Timeline: 0xc1, Revision: 76, DivergedFrom: end},
+		{Name: "prod/demo/base.u1", Timeline: 0xc1, Revision: 13, Period: &backupformat.Period{FirstRevision: 13, LastRevision: 284}},
+	}
+	const command = "kubectl quorate -n prod restore demo --store main --from prod/demo "
+	plugintest.Must(t, l.print(sess, "", time.Now()))
+	out := fmt.Sprint(sess.Out)
+	for text, count := range map[string]int{command + "--at 2026-11-28T03:00:02.5Z\n": 1, command + "--backup newest.u3\n": 1, "other history": 2, command: 2} {
+		if strings.Count(out, text) != count {
+			t.Errorf("want %q %d times in:\n%s", text, count, out)
+		}
+	}
+}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/units"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -56,6 +57,7 @@ func (l listing) print(sess *session.Session, format output.Format, now time.Tim
 		err = format.Print(sess.Out, items)
 	case len(l.Entries) > 0:
 		err = errors.Join(l.printTable(sess.Out, format == output.Wide, now), l.printPeriods(sess.Out))
+		l.printHistories(sess.Out)
 	case l.dirs[0] == "":
 		fmt.Fprintf(sess.ErrOut, "EtcdBackupStore %s has no backups.\n", l.store.Name)
 	default:
@@ -112,6 +114,9 @@ func (l listing) formatNotes(e backupformat.CatalogEntry) string {
 	case storejob.DescribeMissingProtection(l.store, e) != "":
 		notes = append(notes, "unprotected")
 	}
+	if e.DivergedFrom != nil {
+		notes = append(notes, "other history")
+	}
 	if e.WithoutQuorum {
 		notes = append(notes, "without quorum")
 	}
@@ -142,6 +147,28 @@ func (l listing) printPeriods(out io.Writer) error {
 			path.Dir(e.Name), l.formatTimeline(e), backupformat.FormatMoment(from), backupformat.FormatMoment(to), p.FirstRevision, p.LastRevision)
 	}
 	return w.Flush()
+}
+
+// printHistories prints the command for each history of the timelines that have two.
+func (l listing) printHistories(out io.Writer) {
+	printed := map[etcd.ClusterID]bool{}
+	for _, e := range l.Entries {
+		end, dir := e.DivergedFrom, path.Dir(e.Name)
+		if end == nil || printed[e.Timeline] {
+			continue
+		}
+		printed[e.Timeline] = true
+		command := fmt.Sprintf("kubectl quorate -n %s restore %s --store %s --from %s", l.store.Namespace, path.Base(dir), l.store.Name, dir)
+		toArchive := command + " --at " + backupformat.FormatMoment(end.Time)
+		if !slices.ContainsFunc(l.Entries, func(b backupformat.CatalogEntry) bool {
+			return b.Timeline == e.Timeline && b.Period != nil && b.Period.LastRevision == end.Revision
+		}) {
+			toArchive = "It has no backup to start from."
+		}
+		fmt.Fprintf(out, "\nTimeline %s has two histories, as after a volume was reverted. A restore of one loses the writes that only the other has.\n"+
+			"The archive, until revision %d:\n  %s\nThe backup %s, at revision %d:\n  %s --backup %s\n",
+			e.Timeline, end.Revision, toArchive, backupformat.OwnerName(e.Name), e.Revision, command, path.Base(e.Name))
+	}
 }
 
 func (l listing) formatTimeline(e backupformat.CatalogEntry) string {
