@@ -52,6 +52,17 @@ func newClusterFixture(t *testing.T, replicas int, change func(*v1alpha1.EtcdClu
 	f := &clusterFixture{t: t, testOperator: newTestOperator("system/a"), cluster: c}
 	f.Observer.Etcd = f.newEtcdPool()
 	f.settle(t, c)
+	f.addRunningMembers(replicas)
+	f.cluster = f.settle(t, c)
+	if !meta.IsStatusConditionTrue(f.cluster.Status.Conditions, v1alpha1.ConditionReady) {
+		t.Fatalf("the cluster is not Ready: %+v", f.cluster.Status)
+	}
+	return f
+}
+
+// addRunningMembers creates the PVCs, the pods and the etcd of a cluster that has formed.
+func (f *clusterFixture) addRunningMembers(replicas int) {
+	f.t.Helper()
 	var members etcd.Members
 	for n := range replicas {
 		members = append(members, etcd.Member{
@@ -63,11 +74,6 @@ func newClusterFixture(t *testing.T, replicas int, change func(*v1alpha1.EtcdClu
 		f.addPVC(n, map[string]string{v1alpha1.AnnotationFormed: clusterID.String(), v1alpha1.AnnotationMember: m.ID.String()})
 		f.addPod(n, runningReport(f.memberName(n), m.ID))
 	}
-	f.cluster = f.settle(t, c)
-	if !meta.IsStatusConditionTrue(f.cluster.Status.Conditions, v1alpha1.ConditionReady) {
-		t.Fatalf("the cluster is not Ready: %+v", f.cluster.Status)
-	}
-	return f
 }
 
 // newMemberPod builds the pod of ordinal n as the StatefulSet controller would.

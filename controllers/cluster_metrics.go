@@ -39,7 +39,7 @@ func (m *clusterMetrics) update(observed *observe.Result, d decision.Decision, s
 	gauges.add(metricRolloutQueued, oneIf(d.Reason == reason.RolloutQueued))
 	gauges.add(metricOutdatedMembers, float64(len(status.OutdatedMembers(&observed.Observation))))
 	if old := observed.OldNames; old.StatefulSet != "" {
-		gauges.add(metricOldNamesBroken, oneIf(old.Problem != ""), old.StatefulSet)
+		gauges.add(metricOldNamesBroken, oneIf(!old.Problem.IsEmpty()), old.StatefulSet)
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -25,7 +25,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/users"
 )
 
-// usersFieldManager owns status.auth, status.record.auth and the condition AuthReady of an EtcdCluster.
+// usersFieldManager owns status.auth, status.record.auth, and the condition AuthReady with its diagnosis, of an EtcdCluster.
 const usersFieldManager = "quorate-users"
 
 // EtcdUserReconciler reconciles spec.auth and all EtcdUsers of a cluster together, because a deleted EtcdUser leaves no object

@@ -23,8 +23,10 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient/fake"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -173,4 +175,9 @@ func (f *usersFixture) wantUser(name string, want reason.Reason, substrings ...s
 func (f *usersFixture) wantClusterReady(status metav1.ConditionStatus, want reason.Reason) {
 	f.t.Helper()
 	wantCondition(f.t, f.settle(f.t, f.cluster).Status.Conditions, v1alpha1.ConditionReady, status, string(want))
+}
+
+func (f *usersFixture) readUserMessage(name string) message.Message {
+	status := getAs[v1alpha1.EtcdUser](f.t, keyIn(f.cluster, name)).Status
+	return diagnosis.Read(status.Conditions, status.Diagnoses, v1alpha1.ConditionReady)
 }

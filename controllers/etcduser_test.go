@@ -25,10 +25,12 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/state"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/test/cure"
 )
 
 // TestUserLifecycle turns authentication on, removes the shared client and a user, and turns it off.
@@ -39,10 +41,10 @@ func TestUserLifecycle(t *testing.T) {
 		t.Errorf("a cluster without spec.auth is polled after %s", delay)
 	}
 	f.wantUser("app", reason.AuthDisabled)
-	cure := advice.Follow(t, "user/AuthDisabled", "Set spec.auth.mode to Enabled").Reached(f.readUser("app"))
+	enable := cure.Follow(t, advice.EnableAuthentication).Reached(f.readUserMessage("app"))
 	wantNotFound[corev1.Secret](t, keyIn(app, app.SecretName()))
 
-	f.setAuth(v1alpha1.AuthEnabled)
+	runCommand(t, enable.Command())
 	f.wantClusterReady(metav1.ConditionFalse, reason.ReconcilingUsers)
 	writer, failure := f.dialWith(shared), make(chan error)
 	writing, stop := context.WithCancel(t.Context())
@@ -62,7 +64,7 @@ func TestUserLifecycle(t *testing.T) {
 	f.must(writer.Compact(t.Context(), 2))
 	f.wantClusterReady(metav1.ConditionTrue, reason.Steady)
 	f.wantUser("app", reason.UserReady)
-	cure.Cured(f.readUser("app"))
+	enable.Cured(f.readUser("app"))
 	first := f.secret(app.SecretName())
 	f.wantAccess(first, "a")
 
@@ -81,15 +83,18 @@ func TestUserLifecycle(t *testing.T) {
 	f.uncachedUser = ""
 	f.syncUsers()
 	f.wantClusterReady(metav1.ConditionFalse, reason.UsersExist)
-	readCluster := func() (string, string) {
-		return readCondition(getCluster(t, f.cluster).Status.Conditions, v1alpha1.ConditionReady)
-	}
-	cure = advice.Follow(t, "user/UsersExist", "Delete them").Reached(readCluster())
-	remove(t, app)
+	f.wantWrites(t, 0, "a diagnosis of the other controller", func() { f.settle(t, f.cluster); f.syncUsers() })
+	_, observed := f.observeCluster()
+	deletion := cure.Follow(t, advice.DeleteEtcdUsers).Reached(message.New(observed.Observation.Auth.Message, observed.Observation.Auth.Advice...))
+	runCommand(t, deletion.Command())
 	f.syncUsers()
 	f.wantAccess(first, "ab")
 	f.wantClusterReady(metav1.ConditionTrue, reason.Steady)
-	cure.Cured(readCluster())
+	status := getCluster(t, f.cluster).Status
+	deletion.Cured(readCondition(status.Conditions, v1alpha1.ConditionReady))
+	if slices.ContainsFunc(status.Diagnoses, func(d v1alpha1.Diagnosis) bool { return d.Condition == v1alpha1.ConditionAuthReady }) {
+		t.Errorf("the diagnoses are still %+v", status.Diagnoses)
+	}
 
 	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Auth = nil })
 	f.syncUsers()
@@ -184,13 +189,13 @@ func TestUserDrift(t *testing.T) {
 	}
 	f.syncUsers()
 	f.wantUser("one", reason.TooManyUsers, "64 KiB")
-	cure := advice.Follow(t, "user/TooManyUsers", "unused").Reached(f.readUser("one"))
+	cleanUp := cure.Follow(t, advice.DeleteUnusedAccounts).Reached(f.readUserMessage("one"))
 	for _, letter := range []string{"x", "y", "z"} {
 		f.must(f.root.RoleDelete(ctx, strings.Repeat(letter, 25<<10)))
 	}
 	f.clockOffset += time.Minute
 	f.syncUsers()
-	cure.Cured(f.readUser("one"))
+	cleanUp.Cured(f.readUser("one"))
 }
 
 // TestUserSecretProblems verifies that a Secret with a problem affects only its user, and delays a CA rotation.
@@ -208,13 +213,14 @@ func TestUserSecretProblems(t *testing.T) {
 	}
 
 	deleted := f.secret(app.SecretName())
-	remove(t, foreign)
+	free := cure.Follow(t, advice.FreeUserSecretName).Reached(f.readUserMessage("taken"))
+	runCommand(t, free.Command())
 	remove(t, deleted)
 	for range 2 {
 		f.clockOffset += 10 * time.Second
 		f.syncUsers()
 	}
-	f.wantUser("taken", reason.UserReady)
+	free.Cured(f.readUser("taken"))
 	issued := f.secret(app.SecretName())
 	if _, err := f.root.Authenticate(t.Context(), app.Username(), string(deleted.Data["password"])); err == nil {
 		t.Error("the password of a deleted Secret still works")
@@ -229,14 +235,14 @@ func TestUserSecretProblems(t *testing.T) {
 	f.beforeWrite = func(verb string, _ runtime.Object) error { return map[string]error{"update": errNoLimits}[verb] }
 	f.syncUsers()
 	f.wantUser("app", reason.SecretRejected, "limits are required")
-	cure := advice.Follow(t, "user/SecretRejected", "limits are required").Reached(f.readUser("app"))
+	allow := cure.Follow(t, advice.AllowRequest).Reached(f.readUserMessage("app"))
 	f.wantAccess(issued, "b")
 	if _, observed := f.observeCluster(); !observed.Observation.Auth.SecretsOutdated {
 		t.Error("the rotation does not wait")
 	}
 	f.beforeWrite, f.clockOffset = nil, time.Minute
 	f.syncUsers()
-	cure.Cured(f.readUser("app"))
+	allow.Cured(f.readUser("app"))
 	_, observed := f.observeCluster()
 	if cas := bytes.Count(f.secret(issued.Name).Data["ca.crt"], []byte("BEGIN")); cas != 2 || observed.Observation.Auth.SecretsOutdated {
 		t.Errorf("the Secret has %d CAs, and the planner sees %+v", cas, observed.Observation.Auth)
@@ -322,4 +328,11 @@ func TestWildcardWarning(t *testing.T) {
 	f.setAuth(v1alpha1.AuthEnabled)
 	f.syncUsers()
 	f.wantUser("app", reason.UserReady, `* is no wildcard: the prefix "/config/*"`)
+	correct := cure.Follow(t, advice.RemoveWildcard).Reached(f.readUserMessage("app"))
+	runCommand(t, correct.Command("PREFIX", "/b/"))
+	f.syncUsers()
+	correct.Cured(f.readUser("app"))
+	if m := f.readUserMessage("app"); len(m.Advice) > 0 {
+		t.Errorf("the message is still: %s", m)
+	}
 }

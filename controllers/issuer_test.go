@@ -26,8 +26,9 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/test/cure"
 )
 
 // certManagerDir is the Go module of the command that runs cert-manager's controllers.
@@ -101,8 +102,8 @@ func TestIssuer(t *testing.T) {
 		c.Spec.TLS.IssuerRef, c.Spec.TLS.CAGracePeriod = &v1alpha1.IssuerReference{Name: "ours"}, &v1alpha1.Duration{Duration: time.Second}
 	})
 	o := newTestOperator("system/a")
-	o.wantCertificatesInvalid(t, c, reason.CertManagerMissing, "spec.tls.issuerRef", "Install cert-manager")
-	install := advice.Follow(t, "cluster/CertManagerMissing", "Install cert-manager").Reached(o.readCertificates(t, c))
+	o.wantCertificatesInvalid(t, c, reason.CertManagerMissing, "spec.tls.issuerRef")
+	install := cure.Follow(t, advice.InstallCertManager).Reached(o.readSecretProblems(t, c))
 	runGoInCertManagerDir(t, "mod", "download", "github.com/cert-manager/cert-manager") // go list prints no directory before the download.
 	module := runGoInCertManagerDir(t, "list", "-m", "-f", "{{.Dir}}", "github.com/cert-manager/cert-manager")
 	crds := envtest.CRDInstallOptions{Paths: []string{filepath.Join(module, "deploy", "crds")}, ErrorIfPathMissing: true}
@@ -110,8 +111,8 @@ func TestIssuer(t *testing.T) {
 		t.Fatal(err)
 	}
 	startCertManager(t)
-	waitForCertificatesMessage(t, o, c, "Certificate demo-server-cert is not Ready", "Issuer ours of spec.tls.issuerRef")
-	addIssuer := advice.Follow(t, "cluster/CertificateNotIssued", "exists and is Ready").Reached(o.readCertificates(t, c))
+	waitForCertificatesMessage(t, o, c, "Certificate demo-server-cert is not Ready")
+	addIssuer := cure.Follow(t, advice.CheckIssuer).Reached(o.readSecretProblems(t, c))
 
 	createIssuer(t, c, "ours")
 	waitForCertificatesMessage(t, o, c, "All certificates are valid")

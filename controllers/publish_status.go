@@ -36,7 +36,7 @@ func (r *EtcdClusterReconciler) updateStatus(
 	view := status.View{
 		Generation: cluster.Generation, Desired: observed.Desired, Observation: observed.Observation, Decision: d, Backups: observed.Backups,
 		Selector:    labels.SelectorFromSet(resource.Selector(cluster.Name)).String(),
-		ServiceName: names.ClientService(cluster.Name), OldNamesProblem: observed.OldNames.Problem,
+		ServiceName: names.ClientService(cluster.Name), OldNamesProblem: observed.OldNames.Problem.String(),
 	}
 	view.Observation.Record.ClusterID = recordedClusterID(cluster, observed)
 	if actionErr != nil {
@@ -99,6 +99,7 @@ func withoutRecord(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 func withoutAuth(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 	s.Auth, s.Conditions = nil, slices.Clone(s.Conditions)
 	meta.RemoveStatusCondition(&s.Conditions, v1alpha1.ConditionAuthReady)
+	s.Diagnoses = slices.DeleteFunc(slices.Clone(s.Diagnoses), func(d v1alpha1.Diagnosis) bool { return d.Condition == v1alpha1.ConditionAuthReady })
 	return s
 }
 

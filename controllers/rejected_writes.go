@@ -55,7 +55,11 @@ func classifyActionError(err error) state.Failure {
 	if override, ok := errors.AsType[*act.OverrideError](err); ok {
 		return state.Failure{Cause: state.CauseOverridden, Message: sanitizeError(override)}
 	}
-	return classify.APIError(sanitizeError(err))
+	failure := classify.APIError(sanitizeError(err))
+	if advised, ok := errors.AsType[act.AdvisedError](err); ok {
+		failure.Advice = advised.Advice
+	}
+	return failure
 }
 
 // rejectionKeys returns the keys of Observation.RejectedActions for a failed action, or nil if it must not be skipped.

@@ -12,10 +12,10 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/test/cure"
 )
 
 func withForeignSelector(c *v1alpha1.EtcdCluster) {
@@ -25,8 +25,7 @@ func withForeignSelector(c *v1alpha1.EtcdCluster) {
 	}}
 }
 
-// TestSpreadSelectsNothing verifies that a selector that matches no member is reported once, before any pod can exist, and
-// that the labels in the message correct it.
+// TestSpreadSelectsNothing verifies that a selector that matches no member is reported once, before any pod can exist.
 func TestSpreadSelectsNothing(t *testing.T) {
 	t.Parallel()
 	f := &clusterFixture{t: t, testOperator: newTestOperator("system/a"), cluster: createCluster(t, withForeignSelector)}
@@ -42,22 +41,28 @@ func TestSpreadSelectsNothing(t *testing.T) {
 			t.Errorf("the pods have the constraint %v", c)
 		}
 	}
+}
 
-	reported := meta.FindStatusCondition(conditions, v1alpha1.ConditionSettingIneffective)
-	cure := advice.Follow(t, "cluster/SelectorMatchesNoMember", "Set its matchLabels to ").Reached(reported.Reason, reported.Message)
-	_, advised, _ := strings.Cut(strings.TrimSuffix(reported.Message, "."), "Set its matchLabels to ")
-	f = newClusterFixture(t, 3, func(c *v1alpha1.EtcdCluster) {
+// TestSelectorAdviceCures follows the advice for a spread constraint and for both kinds of anti-affinity.
+func TestSelectorAdviceCures(t *testing.T) {
+	t.Parallel()
+	s := newSimulator(newClusterFixture(t, 1, func(c *v1alpha1.EtcdCluster) {
 		withForeignSelector(c)
-		selector := c.Spec.PodTemplate.TopologySpreadConstraints[0].LabelSelector
-		selector.MatchLabels = nil
-		if err := yaml.Unmarshal([]byte(advised), &selector.MatchLabels); err != nil || len(selector.MatchLabels) == 0 {
-			t.Fatalf("the advised labels are %q: %v", advised, err)
-		}
-	})
-	if c := meta.FindStatusCondition(f.cluster.Status.Conditions, v1alpha1.ConditionSettingIneffective); c != nil {
+		term := corev1.PodAffinityTerm{TopologyKey: corev1.LabelHostname}
+		c.Spec.PodTemplate.Affinity = &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{
+			RequiredDuringSchedulingIgnoredDuringExecution:  []corev1.PodAffinityTerm{term},
+			PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{Weight: 1, PodAffinityTerm: term}},
+		}}
+	}))
+	correct := cure.Follow(t, advice.SelectMembers)
+	for range 3 {
+		c, observed := s.observeCluster()
+		runCommand(t, correct.Reached(observed.Desired.IneffectiveSelectors.In(advice.Scope{Namespace: c.Namespace, Cluster: c.Name})).Command())
+	}
+	correct.Cured(s.runUntilSteady())
+	if c := meta.FindStatusCondition(getCluster(t, s.cluster).Status.Conditions, v1alpha1.ConditionSettingIneffective); c != nil {
 		t.Error(c.Message)
 	}
-	cure.Cured(meta.FindStatusCondition(f.cluster.Status.Conditions, v1alpha1.ConditionReady).Reason)
 }
 
 // TestIgnoredNodeSharing verifies that a member that waits only because of its selector does not ask for a node, and that the
@@ -74,7 +79,7 @@ func TestIgnoredNodeSharing(t *testing.T) {
 	}}}
 	updateStatus(t, pod)
 	ready := meta.FindStatusCondition(f.settle(t, f.cluster).Status.Conditions, v1alpha1.ConditionReady)
-	if !strings.Contains(ready.Message, "labelSelector") || strings.Contains(ready.Message, "Add a node") {
+	if !strings.Contains(ready.Message, "matches no member") || strings.Contains(ready.Message, "add a node") {
 		t.Errorf("the message is %q", ready.Message)
 	}
 	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.PodTemplate.TopologySpreadConstraints[0].LabelSelector = nil })

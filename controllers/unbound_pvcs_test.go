@@ -15,7 +15,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/test/cure"
 )
 
 // newPendingFixture creates a cluster of three members whose pods wait for PVCs that get no volumes.
@@ -28,7 +30,7 @@ func newPendingFixture(t *testing.T, change func(*v1alpha1.EtcdCluster)) *cluste
 		f.addPVC(n, nil)
 		create(t, newMemberPod(t, f.cluster, n))
 	}
-	f.wantStalled("NoStorageClass", "set spec.storage.storageClassName")
+	f.wantStalled("NoStorageClass", "StorageClass")
 	return f
 }
 
@@ -71,6 +73,25 @@ func TestCorrectedStorageClass(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestStorageClassAdviceCures(t *testing.T) {
+	t.Parallel()
+	f := newPendingFixture(t, func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.StorageClassName = new("fsat") })
+	waitForLaterTimestamp(t, f.getPVC(2))
+	correct := cure.Follow(t, advice.SetStorageClass).Reached(f.readMemberProblem(0))
+	runCommand(t, correct.Command("STORAGE_CLASS", "fast"))
+	f.settle(t, f.cluster)
+	f.finishStatefulSetRecreation()
+	f.settle(t, f.cluster)
+	for n := range 3 {
+		pvc := f.getPVC(n)
+		pvc.Finalizers = nil
+		update(t, pvc)
+	}
+	f.Observer.Etcd = f.newEtcdPool()
+	f.addRunningMembers(3) // This fails unless the operator has deleted the PVCs and the pods.
+	correct.Cured(readCondition(f.settle(t, f.cluster).Status.Conditions, v1alpha1.ConditionReady))
 }
 
 // waitForLaterTimestamp waits until new objects are younger than o. Timestamps have a resolution of one second.

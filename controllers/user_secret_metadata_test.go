@@ -12,7 +12,8 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/test/cure"
 )
 
 // TestUserSecretMetadata follows spec.secretMetadata through a refusal, a permission, a rejection by the API server, and its removal.
@@ -48,14 +49,18 @@ func TestUserSecretMetadata(t *testing.T) {
 		}
 	}
 
+	allow("example.com/other")
 	set(map[string]string{"team": "own", "tier": "web", copyTo: "a"}, map[string]string{copyTo: "b"})
 	want(reason.SecretMetadataNotAllowed, "platform,web,,")
-	cure := advice.Follow(t, "user/SecretMetadataNotAllowed", "spec.auth.userSecrets.allowedMetadataKeys").Reached(f.readUser("app"))
+	permit := cure.Follow(t, advice.AllowSecretMetadata).Reached(f.readUserMessage("app"))
 	f.wantAccess(f.secret(app.SecretName()), "a")
 	wantRenewal()
-	allow(copyTo)
+	runCommand(t, permit.Command())
+	if keys := getCluster(t, f.cluster).Spec.Auth.UserSecrets.AllowedMetadataKeys; len(keys) != 2 {
+		t.Errorf("the allowed keys are %q", keys)
+	}
 	want(reason.UserReady, "platform,web,a,b")
-	cure.Cured(f.readUser("app"))
+	permit.Cured(f.readUser("app"))
 	f.clockOffset += time.Hour
 	f.wantWrites(t, 0, "a Secret with its metadata", func() { f.syncUsers() })
 

@@ -4,7 +4,9 @@ package controllers
 
 import (
 	"bytes"
+	"errors"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -15,9 +17,11 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/pki"
 	builders "github.com/quorate/quorate/internal/operator/resource"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/test/cure"
 )
 
 func withUserSecrets(c *v1alpha1.EtcdCluster) {
@@ -64,6 +68,19 @@ func (o *testOperator) wantCertificatesInvalid(t *testing.T, c *v1alpha1.EtcdClu
 	wantCondition(t, o.settle(t, c).Status.Conditions, v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, string(reason), substrings...)
 }
 
+// readSecretProblems returns the advice for the certificates that the user or cert-manager provides.
+func (o *testOperator) readSecretProblems(t *testing.T, c *v1alpha1.EtcdCluster) (m message.Message) {
+	t.Helper()
+	observed, err := o.Observer.Observe(t.Context(), o.settle(t, c))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, problem := range observed.Observation.Certificates.ExternalProblems {
+		m = m.Join(message.New(problem.Message, problem.Advice...))
+	}
+	return m.In(advice.Scope{Namespace: c.Namespace, Cluster: c.Name})
+}
+
 // TestOwnSecrets verifies that the StatefulSet is not created until the user-provided certificates are valid. The
 // condition names the Secret, the field and the key. A corrected Secret is copied in the next reconcile.
 func TestOwnSecrets(t *testing.T) {
@@ -81,12 +98,12 @@ func TestOwnSecrets(t *testing.T) {
 		create(t, secret)
 	}
 	o.wantCertificatesInvalid(t, c, reason.SecretInvalid, `Secret "my-server" (spec.tls.secretRefs.server): the key tls.key is missing`)
-	cure := advice.Follow(t, "cluster/SecretInvalid", "tls.key is missing").Reached(o.readCertificates(t, c))
+	correct := cure.Follow(t, advice.CorrectTLSSecret).Reached(o.readSecretProblems(t, c))
 
 	server := getAs[corev1.Secret](t, keyIn(c, "my-server"))
 	server.Data = contents["my-server"]
 	update(t, server)
-	cure.Cured(o.readCertificates(t, c))
+	correct.Cured(o.readCertificates(t, c))
 	settled := o.settle(t, c)
 	if condition := certificatesCondition(t, settled); condition.Status != metav1.ConditionTrue {
 		t.Fatalf("CertificatesValid is %s: %s", condition.Status, condition.Message)
@@ -143,17 +160,31 @@ func TestOwnSecretsAreFollowed(t *testing.T) {
 	updateStatus(t, bootstrapped)
 	runPod(t, c)
 	replaceSecret(newUserSecretData(t, c)["my-peer"])
-	o.wantCertificatesInvalid(t, c, reason.AuthorityChanged, `Secret "my-peer" (spec.tls.secretRefs.peer)`, "spec.hibernated")
+	o.wantCertificatesInvalid(t, c, reason.AuthorityChanged, `Secret "my-peer" (spec.tls.secretRefs.peer)`)
 	if !isCopied(fromOtherCA["tls.crt"]) {
 		t.Error("a running member was given a certificate that its peers do not trust")
 	}
-	cure := advice.Follow(t, "cluster/AuthorityChanged", "spec.hibernated").Reached(o.readCertificates(t, c))
-	hibernated := getCluster(t, c)
-	hibernated.Spec.Hibernated = true
-	update(t, hibernated)
-	o.settle(t, c)
-	remove(t, getAs[corev1.Pod](t, keyIn(c, "demo-0")))
-	cure.Cured(o.readCertificates(t, c))
+	putBack := cure.Follow(t, advice.PutBackOldAuthority).Reached(o.readSecretProblems(t, c))
+	replaceSecret(fromOtherCA)
+	putBack.Cured(o.readCertificates(t, c))
+
+	replaceSecret(newUserSecretData(t, c)["my-peer"])
+	restart := cure.Follow(t, advice.RestartWithNewAuthority).Reached(o.readSecretProblems(t, c))
+	var stopping sync.WaitGroup
+	defer stopping.Wait()
+	stopping.Go(func() { // The operator does not run before the command has woken the cluster again, which is the harder case.
+		eventually(t, time.Minute, func() error {
+			if !getCluster(t, c).Spec.Hibernated {
+				return errors.New("the cluster is not hibernated")
+			}
+			return apiServer.Delete(t.Context(), getAs[corev1.Pod](t, keyIn(c, "demo-0")))
+		})
+	})
+	runCommand(t, restart.Command())
+	restart.Cured(o.readCertificates(t, c))
+	if isCopied(fromOtherCA["tls.crt"]) || getCluster(t, c).Spec.Hibernated {
+		t.Error("the members do not start with the new CA")
+	}
 }
 
 // runPod creates the running pod of member 0, as the StatefulSet controller and the kubelet would.

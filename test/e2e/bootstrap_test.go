@@ -35,7 +35,7 @@ func testLateBeforeBootstrap(t *testing.T) {
 	quota := ns.createMemberQuota(2)
 	c := ns.createCluster("demo", 3, withSmallRequests)
 	stalledCluster := c.waitForStalled(string(reason.QuotaExceeded),
-		"2 of 3 pods are up", "exceeded quota", "ResourceQuota", "annotate --overwrite statefulset demo retry=")
+		"2 of 3 pods are up", "exceeded quota", "ResourceQuota", "annotate --overwrite statefulset.apps demo retry=")
 	if stalledCluster.Status.Record.Bootstrap != nil || stalledCluster.Status.ClusterID != "" {
 		t.Errorf("with a member missing there is a bootstrap %+v of cluster %q", stalledCluster.Status.Record.Bootstrap, stalledCluster.Status.ClusterID)
 	}

@@ -15,7 +15,10 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
+	"github.com/quorate/quorate/internal/lib/message"
+	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -67,7 +70,7 @@ func testWritableSourceAfterMove(t *testing.T) {
 	revived := m.login(m.portForward(oldName+"-0", clientPort), nil, m.root)
 	must(t, errorOf(revived.Put(callContext(t), "/app/stray", "")))
 
-	repair := repairCommand(t, m.waitForOldNamesBroken().Message)
+	repair := repairCommand(t, m.waitForOldNamesBroken().String())
 	assertContains(t, m.runFailing(repair...), "accepted writes", "--yes")
 	if got, err := revived.Get(callContext(t), "/app/stray"); err != nil || got.Count != 1 {
 		promise.Broken(t, "the repair has stopped the source without consent: %v, %v", got, err)
@@ -91,10 +94,10 @@ func (m *bitnamiMove) repairFencedSource() {
 		m.waitForRunningPod(fmt.Sprintf("%s-%d", oldName, i))
 	}
 	broken := m.waitForOldNamesBroken()
+	repair := cure.Follow(m.t, advice.RepairOldNames).Reached(broken)
 	m.assertFenced("the old etcd", m.login(m.portForward(oldName+"-0", clientPort), nil, m.root))
-	cure := advice.Follow(m.t, "cluster/OldNamesBroken", "kubectl quorate import").Reached(broken.Reason, broken.Message)
-	m.t.Log(m.runPlugin(repairCommand(m.t, broken.Message)...))
-	cure.Cured(readyCondition(m.assertRepaired()).Reason)
+	m.t.Log(m.runPlugin(repairCommand(m.t, broken.String())...))
+	repair.Cured(readyCondition(m.assertRepaired()).Reason)
 }
 
 func (m *bitnamiMove) waitForRunningPod(name string) {
@@ -112,10 +115,11 @@ func findOldNamesBroken(o *v1alpha1.EtcdCluster) *metav1.Condition {
 }
 
 // waitForOldNamesBroken waits for a report of the StatefulSet and both Services. The timeout is below the five minutes of docs/after-move.md.
-func (m *bitnamiMove) waitForOldNamesBroken() *metav1.Condition {
+func (m *bitnamiMove) waitForOldNamesBroken() message.Message {
 	m.t.Helper()
-	return findOldNamesBroken(m.waitForCondition(v1alpha1.ConditionOldNamesBroken, metav1.ConditionTrue, string(reason.OldNamesBroken),
-		fmt.Sprintf("StatefulSet %q", oldName), fmt.Sprintf("Service %q", oldName), fmt.Sprintf("Service %q", oldHeadless)))
+	status := m.waitForCondition(v1alpha1.ConditionOldNamesBroken, metav1.ConditionTrue, string(reason.OldNamesBroken),
+		fmt.Sprintf("StatefulSet %q", oldName), fmt.Sprintf("Service %q", oldName), fmt.Sprintf("Service %q", oldHeadless)).Status
+	return diagnosis.Read(status.Conditions, status.Diagnoses, v1alpha1.ConditionOldNamesBroken)
 }
 
 // assertRepaired checks that the source has stopped, that the old names serve only the cluster, and that the report ends.
@@ -133,11 +137,11 @@ func (m *bitnamiMove) assertRepaired() *v1alpha1.EtcdCluster {
 }
 
 // repairCommand returns the arguments of the plugin's command in a message.
-func repairCommand(t *testing.T, message string) []string {
+func repairCommand(t *testing.T, text string) []string {
 	t.Helper()
-	match := regexp.MustCompile("`kubectl quorate (import [^`]+)`").FindStringSubmatch(message)
+	match := regexp.MustCompile("`kubectl quorate -n [^ ]+ (import [^`]+)`").FindStringSubmatch(text)
 	if match == nil {
-		t.Fatalf("the message has no command: %s", message)
+		t.Fatalf("the message has no command: %s", text)
 	}
 	return strings.Fields(match[1])
 }

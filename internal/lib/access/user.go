@@ -38,7 +38,7 @@ func DescribeUnmanagedRootUsers(status *v1alpha1.AuthStatus) string {
 	if more := int(status.UnmanagedRootUserCount) - len(status.UnmanagedRootUsers); more > 0 {
 		names += fmt.Sprintf(" and %d more", more)
 	}
-	return "Users that Quorate does not manage have the role root: " + names + ". If one is not needed, remove it with etcdctl user delete."
+	return "Users that Quorate does not manage have the role root: " + names + "."
 }
 
 // ReadCredentials returns the credentials of the named EtcdUser, or those of the shared client if user is empty. It

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/message"
 )
 
 const (
@@ -77,37 +78,46 @@ func (c Checker) dryRun(ctx context.Context, o client.Object) dryRunResult {
 	if err == nil || apierrors.IsAlreadyExists(err) { // The API server checks for name conflicts after admission.
 		return dryRunResult{Verdict: Verdict{Outcome: Accepted}, admitted: err == nil}
 	}
-	if match := quotaExceededPattern.FindStringSubmatch(err.Error()); match != nil {
-		q := corev1.ResourceQuota{}
-		q.Name, q.Status.Used, q.Status.Hard = match[1], parseAmounts(match[3]), parseAmounts(match[4])
-		return dryRunResult{Verdict: Verdict{Outcome: Accepted}, quota: q, requested: parseAmounts(match[2])}
+	if q, requested := parseQuotaError(err.Error()); q.Name != "" {
+		return dryRunResult{Verdict: Verdict{Outcome: Accepted}, quota: q, requested: requested}
 	}
 	v := classifyError(err)
 	v.Message = bounds.Truncate(strings.Join(strings.Fields(v.Message), " "), maxMessageBytes)
 	return dryRunResult{Verdict: v}
 }
 
+// parseQuotaError returns the exceeded part of a quota, and what was requested of it. Both are empty for any other error.
+func parseQuotaError(text string) (q corev1.ResourceQuota, requested corev1.ResourceList) {
+	if match := quotaExceededPattern.FindStringSubmatch(text); match != nil {
+		q.Name, requested, q.Status.Used, q.Status.Hard = match[1], parseAmounts(match[2]), parseAmounts(match[3]), parseAmounts(match[4])
+	}
+	return q, requested
+}
+
+// ClassifyMessage classifies the rejection of a pod that an Event quotes.
+func ClassifyMessage(text string) Verdict { return classifyError(apierrors.NewBadRequest(text)) }
+
 func classifyError(err error) Verdict {
 	status, isStatusError := errors.AsType[*apierrors.StatusError](err)
 	if !isStatusError || apierrors.IsTimeout(err) {
 		return Verdict{NoAnswer, "the request failed or timed out"}
 	}
-	message := strings.TrimSuffix(objectPrefixPattern.ReplaceAllString(status.Error(), ""), ".")
-	switch unset := unsetResourcePattern.FindStringSubmatch(message); {
+	text := message.Clause(objectPrefixPattern.ReplaceAllString(status.Error(), ""))
+	switch unset := unsetResourcePattern.FindStringSubmatch(text); {
 	case unset != nil:
-		return Verdict{ExceedsQuota, fmt.Sprintf("ResourceQuota %q requires each pod to set %s", unset[1], unset[2])}
-	case limitRangePattern.MatchString(message):
-		return Verdict{BreaksLimitRange, message}
-	case strings.Contains(message, `cannot create resource "pods"`):
-		return Verdict{NotChecked, message}
-	case failedWebhookPattern.MatchString(message): // The rest of the message contains addresses that change with each call.
-		return Verdict{Rejected, failedWebhookPattern.FindString(message)}
-	case strings.HasPrefix(message, "admission webhook"): // A webhook can return any status code.
-		return Verdict{Rejected, message}
-	case status.Status().Code >= http.StatusTooManyRequests, strings.HasPrefix(message, "status unknown for quota"):
-		return Verdict{NoAnswer, message}
+		return Verdict{LacksResources, fmt.Sprintf("ResourceQuota %q requires each pod to set %s", unset[1], unset[2])}
+	case limitRangePattern.MatchString(text):
+		return Verdict{BreaksLimitRange, text}
+	case strings.Contains(text, `cannot create resource "pods"`):
+		return Verdict{NotChecked, text}
+	case failedWebhookPattern.MatchString(text): // The rest of the message contains addresses that change with each call.
+		return Verdict{Rejected, failedWebhookPattern.FindString(text)}
+	case strings.HasPrefix(text, "admission webhook"): // A webhook can return any status code.
+		return Verdict{Rejected, text}
+	case status.Status().Code >= http.StatusTooManyRequests, strings.HasPrefix(text, "status unknown for quota"):
+		return Verdict{NoAnswer, text}
 	default:
-		return Verdict{Rejected, message}
+		return Verdict{Rejected, text}
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	podresources "k8s.io/component-helpers/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
@@ -27,6 +28,8 @@ type Checker struct {
 type Forecast struct {
 	// Verdict assumes that the old pods are replaced one at a time, in any order.
 	Verdict
+	// QuotaExtension makes room in the quota if the outcome is ExceedsQuota.
+	QuotaExtension advice.Advice
 	// pod is the next pod after admission, and podUsage is its quota usage.
 	pod         *corev1.Pod
 	podUsage    corev1.ResourceList
@@ -76,12 +79,13 @@ func (c Checker) Check(ctx context.Context, set *appsv1.StatefulSet, oldPods []*
 // checkQuotas sets the verdict to ExceedsQuota if the calculated usage exceeds a quota. This overrides any less
 // certain verdict.
 func (f *Forecast) checkQuotas() {
-	if f.Outcome == ExceedsQuota || f.Outcome == BreaksLimitRange {
+	if f.Outcome == LacksResources || f.Outcome == BreaksLimitRange {
 		return
 	}
 	for _, q := range f.quotas {
-		if message := checkQuota(q, peakUsageIncrease(q, f.podUsage, f.oldPods)); message != "" && isInScope(q, f.pod) {
-			f.Verdict = Verdict{ExceedsQuota, message}
+		needed := peakUsageIncrease(q, f.podUsage, f.oldPods)
+		if message := checkQuota(q, needed); message != "" && isInScope(q, f.pod) {
+			f.Verdict, f.QuotaExtension = Verdict{ExceedsQuota, message}, adviseExtension(q, needed)
 			return
 		}
 	}

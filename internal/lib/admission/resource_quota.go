@@ -9,6 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	podresources "k8s.io/component-helpers/resource"
+
+	"github.com/quorate/quorate/internal/lib/advice"
 )
 
 // checkQuota returns a message about the first resource for which the needed amount would exceed the quota, or "" if
@@ -23,6 +25,31 @@ func checkQuota(q corev1.ResourceQuota, needed Usage) string {
 		}
 	}
 	return ""
+}
+
+// AdviseOnQuotaError returns how to make room for count objects like the one that an error of the API server is about. It is
+// empty if the text is about no exceeded quota.
+func AdviseOnQuotaError(text string, count int) advice.Advice {
+	q, requested := parseQuotaError(text)
+	needed := Usage{}
+	needed.addResources(count, requested)
+	return adviseExtension(q, needed)
+}
+
+// adviseExtension raises the limits of a quota that the needed amounts exceed, at most four. It is empty if all amounts fit.
+func adviseExtension(q corev1.ResourceQuota, needed Usage) advice.Advice {
+	values, slots := []any{"quota", q.Name}, []string{"A", "B", "C", "D"}
+	for _, name := range slices.Sorted(maps.Keys(needed)) {
+		hard, limited := q.Status.Hard[name]
+		total := needed[name].DeepCopy()
+		if total.Add(q.Status.Used[name]); limited && total.Cmp(hard) > 0 && len(slots) > 0 && advice.IsPlainWord(string(name)) {
+			values, slots = append(values, "resource"+slots[0], name, "amount"+slots[0], &total), slots[1:]
+		}
+	}
+	for _, unused := range slots {
+		values = append(values, "resource"+unused, "")
+	}
+	return advice.ExtendResourceQuota.With(values...).If(len(slots) < 4 && advice.IsPlainWord(q.Name))
 }
 
 // peakUsageIncrease returns the largest amounts that must be free in the quota while each old pod is replaced by a pod

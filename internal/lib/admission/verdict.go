@@ -11,6 +11,8 @@ const (
 	ExceedsNodes     Outcome = "ExceedsNodes"
 	ExceedsQuota     Outcome = "ExceedsQuota"
 	BreaksLimitRange Outcome = "BreaksLimitRange"
+	// LacksResources means that a ResourceQuota requires a request or a limit that the pod does not set.
+	LacksResources Outcome = "LacksResources"
 	// PVCBreaksLimitRange means that a LimitRange would reject the pod's new PVC.
 	PVCBreaksLimitRange Outcome = "ClaimBreaksLimitRange"
 	// Rejected covers all other rejections, such as by Pod Security, an admission policy, a webhook or a missing
@@ -31,26 +33,19 @@ type Verdict struct {
 	Message string
 }
 
-// Explain returns why a new pod may fail to start, and how to fix that. The text is worded to follow "because".
+// Explain returns why a new pod may fail to start. The clause is worded to follow "because".
 func (v Verdict) Explain() string {
-	const resources = "spec.podTemplate.resources"
 	switch v.Outcome {
 	case ExceedsNodes:
-		return "a new pod requests more CPU, memory or ephemeral storage than any node has. " +
-			"Lower the requests in " + resources + ", or those that a LimitRange or a sidecar adds. Or add larger nodes."
-	case ExceedsQuota:
-		return fmt.Sprintf("%s. Change the quota. If it is about CPU, memory or ephemeral storage, you can change %s instead.", v.Message, resources)
+		return "a new pod, with what a LimitRange or a sidecar adds, requests more CPU, memory or ephemeral storage than any node has"
 	case BreaksLimitRange:
-		return fmt.Sprintf("a LimitRange of the namespace would refuse a new pod: %s. "+
-			"Set both requests and limits in %s to values that it allows, or change the LimitRange.", v.Message, resources)
-	case PVCBreaksLimitRange:
-		return v.Message + ". Change the LimitRange."
+		return "a LimitRange of the namespace would refuse a new pod: " + v.Message
 	case Rejected:
-		return fmt.Sprintf("the API server refused a new pod in a dry run: %s. Correct spec.podTemplate, or fix what the refusal names.", v.Message)
+		return "the API server refused a new pod in a dry run: " + v.Message
 	case NoAnswer:
-		return fmt.Sprintf("the dry run of a new pod had no result: %s. If this lasts, check the admission webhooks for pods.", v.Message)
+		return "the dry run of a new pod had no result: " + v.Message
 	case TooManyRules:
-		return fmt.Sprintf("the %s of the namespace are too large to check a new pod against them. Delete some, or shorten them.", v.Message)
+		return fmt.Sprintf("the %s of the namespace are too large to check a new pod against them", v.Message)
 	default:
 		return v.Message
 	}

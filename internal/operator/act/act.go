@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/pki"
@@ -110,3 +111,11 @@ func (a *Actor) dispatch(ctx context.Context, s *Scope, step action.Action) erro
 	}
 	return handlers[i].do(a, ctx, s, step)
 }
+
+// AdvisedError is the failure of an action that a user can end.
+type AdvisedError struct {
+	error
+	Advice advice.Advice
+}
+
+func (e AdvisedError) Unwrap() error { return e.error }

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -112,7 +113,7 @@ func (a *Actor) writeSecret(ctx context.Context, c *v1alpha1.EtcdCluster, kind p
 	want.ResourceVersion, want.UID = live.ResourceVersion, live.UID
 	if err := a.Client.Update(ctx, want, client.FieldOwner(FieldManager)); err != nil {
 		if ptr.Deref(live.Immutable, false) && !kind.IsCA() {
-			err = fmt.Errorf("%w. Delete this Secret, so that it can be issued again", err)
+			err = AdvisedError{err, advice.ReissueImmutableSecret.With("secret", want.Name)}
 		}
 		return fmt.Errorf("update Secret %q: %w", want.Name, err)
 	}

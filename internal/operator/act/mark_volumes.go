@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -41,8 +42,8 @@ func (a *Actor) markVolume(ctx context.Context, s *Scope, name etcd.MemberName, 
 		return fmt.Errorf("the claim of %s is gone", name)
 	}
 	if markedID := pvc.Annotations[v1alpha1.AnnotationFormed]; markedID != "" && markedID != id.String() && a.fetchAuthorization(ctx, s, name, id) == nil {
-		return fmt.Errorf("claim %s is marked for cluster %s, and no agent says otherwise. If its volume is this cluster's, correct the annotation %s",
-			pvc.Name, markedID, v1alpha1.AnnotationFormed)
+		err := fmt.Errorf("claim %s is marked for cluster %s, and no agent says otherwise", pvc.Name, markedID)
+		return AdvisedError{err, advice.CorrectPVCClusterID.With("pvc", pvc.Name, "id", id)}
 	}
 	memberID, err := a.resolveMemberID(ctx, s, name, pvc, id)
 	if err != nil {
@@ -97,9 +98,8 @@ func (a *Actor) resolveMemberID(ctx context.Context, s *Scope, name etcd.MemberN
 		confirmed = confirmed && m.ID.String() != annotatedID
 	}
 	if !confirmed {
-		return "", fmt.Errorf("claim %s is marked for member %s and its volume holds %s: was the volume below it exchanged? "+
-			"Restore it, or declare %s lost with the annotation %s=%s on the EtcdCluster",
-			pvc.Name, annotatedID, reportedID, annotatedID, v1alpha1.AnnotationReplace, annotatedID)
+		err := fmt.Errorf("claim %s is marked for member %s and its volume holds %s, so the volume may have been exchanged", pvc.Name, annotatedID, reportedID)
+		return "", AdvisedError{err, advice.ReplaceExchangedMember.With("pvc", pvc.Name, "id", annotatedID)}
 	}
 	return reportedID.String(), nil
 }

@@ -28,7 +28,7 @@ func (a *Actor) beginRestore(ctx context.Context, s *Scope, step action.BeginRes
 		return fmt.Errorf("EtcdRestore %q is not asked for any more", step.Name)
 	}
 	if step.Epoch > resource.MaxEpoch {
-		return fmt.Errorf("no number is left for new PVCs: delete those whose names begin with %s", resource.PVCTemplateName(resource.MaxEpoch))
+		return fmt.Errorf("no number is left for new PVCs while PVCs exist whose names begin with %s", resource.PVCTemplateName(resource.MaxEpoch))
 	}
 	if r := activeRestore(s.Cluster); r != nil {
 		return fmt.Errorf("EtcdRestore %q is under way", r.Name)

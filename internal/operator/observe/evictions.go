@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -43,6 +42,7 @@ func (o *Observer) observeEvictions(ctx context.Context, c *v1alpha1.EtcdCluster
 			return err
 		}
 		if node == nil || len(placement.CordonTaints(node)) == 0 {
+			o.adviseOnNodes(ctx, c, m.Problem, node)
 			continue
 		}
 		m.Problem = describeCordon(node, m.Problem.Transient)
@@ -96,17 +96,9 @@ func (o *Observer) findVolumeNode(ctx context.Context, pvc *corev1.PersistentVol
 }
 
 func describeCordon(node *corev1.Node, transient bool) *state.Problem {
-	var commands []string
-	for _, taint := range placement.CordonTaints(node) {
-		command := fmt.Sprintf("`kubectl taint node %s %s-`", node.Name, taint.Key)
-		if taint.Key == corev1.TaintNodeUnschedulable {
-			command = fmt.Sprintf("`kubectl uncordon %s`", node.Name)
-		}
-		commands = append(commands, command)
-	}
 	return &state.Problem{
 		Reason: reason.VolumeOnCordonedNode, Transient: transient, Causes: []state.Cause{state.CauseNodeCordoned, state.CauseVolumeNodeAffinity},
-		Message: fmt.Sprintf("its volume is on the cordoned node %q. To keep it there, run %s", node.Name, strings.Join(commands, " and ")),
+		Message: fmt.Sprintf("its volume is on the cordoned node %q", node.Name), Advice: adviseOnCordon(node),
 	}
 }
 

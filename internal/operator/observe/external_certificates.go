@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -56,15 +57,13 @@ func (o *Observer) observeSourceProblems(c *v1alpha1.EtcdCluster, res *Result, a
 		}
 		name := res.PKI.Sources[kind]
 		o.Secrets.Forget(types.NamespacedName{Namespace: c.Namespace, Name: name})
-		problem := state.SecretProblem{Name: name, Reason: reason.SecretInvalid, Message: fmt.Sprintf(
-			"Secret %q (%s): %s. Correct that Secret. Until then, the members keep their present certificates", name, describeSourceField(c, kind), report.Message)}
+		problem := state.SecretProblem{
+			Name: name, Reason: reason.SecretInvalid, Advice: []advice.Advice{advice.CorrectTLSSecret},
+			Message: fmt.Sprintf("Secret %q (%s): %s", name, describeSourceField(c, kind), report.Message),
+		}
 		if report.Finding == pki.AuthorityChanged {
-			problem.Reason = reason.AuthorityChanged
-			problem.Message = fmt.Sprintf("Secret %q (%s): %s. The members keep their present certificates, "+
-				"because etcd loads its trusted authorities only when it starts. "+
-				"Put back a certificate of the old authority, with that authority in ca.crt. "+
-				"Or set spec.hibernated to true, wait until no pod is left, and set it back to false: all members start with the new one",
-				name, describeSourceField(c, kind), report.Message)
+			problem.Reason, problem.Advice = reason.AuthorityChanged, []advice.Advice{advice.PutBackOldAuthority, advice.RestartWithNewAuthority}
+			problem.Message += ". The members keep their present certificates, because etcd loads its trusted authorities only when it starts"
 		}
 		certs.ExternalProblems = append(certs.ExternalProblems, problem)
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -16,6 +15,8 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -68,7 +69,8 @@ func (o *Observer) observeIssuerCertificate(ctx context.Context, c *v1alpha1.Etc
 	if meta.IsNoMatchError(err) {
 		certs.ExternalProblems = []state.SecretProblem{{
 			Reason:  reason.CertManagerMissing,
-			Message: "spec.tls.issuerRef needs cert-manager, which is not installed in this Kubernetes cluster. Install cert-manager",
+			Message: "spec.tls.issuerRef needs cert-manager, which is not installed in this Kubernetes cluster",
+			Advice:  []advice.Advice{advice.InstallCertManager},
 		}}
 		return nil
 	}
@@ -126,7 +128,7 @@ func diagnoseCertificate(c *v1alpha1.EtcdCluster, have client.Object, objectStat
 	if objectState != state.ObjectCurrent && !objectState.Differs() {
 		return nil
 	}
-	message := "cert-manager has not reported anything yet"
+	cause := "cert-manager has not reported anything yet"
 	conditions, _, _ := unstructured.NestedSlice(have.(*unstructured.Unstructured).Object, "status", "conditions")
 	for _, entry := range conditions {
 		condition, _ := entry.(map[string]any)
@@ -136,11 +138,11 @@ func diagnoseCertificate(c *v1alpha1.EtcdCluster, have client.Object, objectStat
 		if condition["status"] == "True" {
 			return nil
 		}
-		message = strings.TrimSuffix(fmt.Sprint(condition["message"]), ".")
+		cause = message.Clause(fmt.Sprint(condition["message"]))
 	}
 	ref := c.Spec.TLS.IssuerRef
-	return &state.SecretProblem{Name: have.GetName(), Reason: reason.CertificateNotIssued, Message: fmt.Sprintf(
-		"Certificate %s is not Ready: %s. If this lasts, check that the %s %s of spec.tls.issuerRef, in the API group %s, exists and is Ready: "+
-			"kubectl describe certificate %s",
-		have.GetName(), message, ref.Kind, ref.Name, ref.Group, have.GetName())}
+	return &state.SecretProblem{
+		Name: have.GetName(), Reason: reason.CertificateNotIssued, Message: fmt.Sprintf("Certificate %s is not Ready: %s", have.GetName(), cause),
+		Advice: []advice.Advice{advice.CheckIssuer.With("kind", ref.Kind, "issuer", ref.Name, "group", ref.Group, "certificate", have.GetName())},
+	}
 }

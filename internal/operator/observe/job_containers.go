@@ -77,7 +77,7 @@ func (p JobPod) decodeFailure() *backupformat.Result {
 		interrupted = cmp.Or(interrupted, &r)
 	}
 	if blocker, failed := podstatus.Blocker(p.Pod, p.own[0]); failed {
-		return &backupformat.Result{Message: blocker + sidecarAdvice}
+		return &backupformat.Result{Message: blocker}
 	}
 	return interrupted
 }

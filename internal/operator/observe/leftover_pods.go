@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -29,6 +30,9 @@ func (o *Observer) diagnoseLeftoverPod(pod *corev1.Pod) *state.Problem {
 	if pod == nil || pod.DeletionTimestamp == nil || o.Now().Sub(pod.DeletionTimestamp.Time) < podTerminationTimeout {
 		return nil
 	}
-	return &state.Problem{Reason: reason.PodRejected, Message: "its pod cannot be created, because an old pod of that name is still being deleted. " +
-		"If the old pod has finalizers, remove them. If its node is down, bring the node back, or delete the Node if the machine is off for good"}
+	const cause = "its pod cannot be created, because an old pod of that name is still being deleted"
+	if len(pod.Finalizers) > 0 || pod.Spec.NodeName == "" {
+		return newProblem(reason.PodRejected, cause, advice.RemovePodFinalizers.With("pod", pod.Name))
+	}
+	return newProblem(reason.PodRejected, cause, adviseOnLostNode(pod.Spec.NodeName)...)
 }

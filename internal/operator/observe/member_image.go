@@ -4,14 +4,15 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -67,26 +68,26 @@ func newestVolumeFormat(members []state.Member, record *v1alpha1.MemberImageReco
 }
 
 // observeImageValidator stores the result of a pod in image. It returns false if the pod must be replaced.
-func (o *Observer) observeImageValidator(pod *corev1.Pod, image *state.MemberImage) (isNeeded bool) {
+func (o *Observer) observeImageValidator(c *v1alpha1.EtcdCluster, pod *corev1.Pod, image *state.MemberImage) (isNeeded bool) {
 	if pod.DeletionTimestamp == nil {
 		image.ValidatorPod = pod.Name
 	}
-	validation, message := readValidationResult(pod)
-	age := o.Now().Sub(pod.CreationTimestamp.Time)
-	switch problem := o.diagnoseValidator(pod); {
+	validation, cause := readValidationResult(pod)
+	age, remedies := o.Now().Sub(pod.CreationTimestamp.Time), []advice.Advice{advice.InspectPod.With("pod", pod.Name)}
+	switch problem := o.diagnoseValidator(c, pod); {
 	case validation == state.ValidationPassed:
 	case validation == state.ValidationFailed:
-		message = "failed: " + bounds.SanitizeText(message)
+		cause, remedies = "failed: "+bounds.SanitizeText(cause), nil
 	case validation == "":
-		message = "ended without a result. Check its status and its log"
+		cause = "ended without a result"
 	case problem != nil && (problem.Reason == reason.ImagePullFailed || age >= imageValidationTimeout):
-		message = "does not start: " + problem.Message
+		cause, remedies = "does not start: "+problem.Message, problem.Advice
 	case age >= imageValidationTimeout:
-		message = "does not finish. Check its Events"
+		cause = "does not finish"
 	}
-	if image.Validation = validation; message != "" {
-		image.Validation = state.ValidationFailed
-		image.ValidationError = fmt.Sprintf("the pod %s, which validates it, %s. To try again at once, delete that pod", pod.Name, strings.TrimSuffix(message, "."))
+	if image.Validation = validation; cause != "" {
+		image.Validation, image.Advice = state.ValidationFailed, append(remedies, advice.RetryImageValidation.With("pod", pod.Name))
+		image.ValidationError = fmt.Sprintf("the pod %s, which validates it, %s", pod.Name, message.Clause(cause))
 	}
 	return validation != "" || age < imageValidationRetryDelay
 }

@@ -37,7 +37,7 @@ func TestImageValidator(t *testing.T) {
 		pod, image := &corev1.Pod{}, state.MemberImage{}
 		pod.CreationTimestamp = metav1.NewTime(now.Add(-tc.age))
 		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: resource.ContainerName, State: tc.container}}
-		isNeeded := (&Observer{Now: func() time.Time { return now }}).observeImageValidator(pod, &image)
+		isNeeded := (&Observer{Now: func() time.Time { return now }}).observeImageValidator(newCluster(), pod, &image)
 		if isNeeded != tc.isNeeded || image.Validation != tc.want || !strings.Contains(image.ValidationError, tc.message) {
 			t.Errorf("%s: needed %t, %+v", name, isNeeded, image)
 		}

@@ -37,7 +37,7 @@ func (o *Observer) observeObjects(ctx context.Context, c *v1alpha1.EtcdCluster, 
 	res.Observation.PVCTemplateDiff = rendered.PVCTemplateDiff
 	res.NextStatefulSet, res.VolumeSize = rendered.NextStatefulSet, rendered.VolumeSize
 	res.Observation.Template = state.Template{DesiredHash: rendered.DesiredHash, Version: rendered.Version, Changes: rendered.Changes, QuotaBytes: rendered.Quota}
-	res.setPodDifferences(rendered.Pods)
+	res.setPodDifferences(res.ownedStatefulSet(c), rendered.Pods)
 	res.observeMemberImage(c, rendered)
 	for _, want := range res.DesiredObjects {
 		object, err := o.observeObject(ctx, c, want, res)
@@ -99,11 +99,14 @@ func (res *Result) buildRenderInput(sts *appsv1.StatefulSet) resource.LiveState 
 
 // setPodDifferences stores in each member how its pod differs from the spec. diffs has one entry for each existing
 // pod, in member order.
-func (res *Result) setPodDifferences(diffs []resource.PodDifference) {
+func (res *Result) setPodDifferences(sts *appsv1.StatefulSet, diffs []resource.PodDifference) {
 	for i := range res.Observation.Members {
 		if m := &res.Observation.Members[i]; res.Pods[m.Name] != nil {
 			m.RestartChanges, m.InPlaceChanges, m.PendingResize = diffs[0].RestartChanges, diffs[0].InPlaceChanges, diffs[0].PendingResize
 			diffs = diffs[1:]
+			// The configuration hash lacks the resources, but a pod that cannot be resized gets them only when it is recreated.
+			m.PodOutdated = m.PodOutdated || sts != nil && m.RestartChanges != "" &&
+				res.Pods[m.Name].Annotations[resource.AnnotationInPlace] != sts.Spec.Template.Annotations[resource.AnnotationInPlace]
 		}
 	}
 }

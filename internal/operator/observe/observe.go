@@ -49,7 +49,7 @@ type Observer struct {
 	Nodes *NodeCache
 	// Volumes caches the locations of PersistentVolumes. If it is nil, local volumes are not detected.
 	Volumes *cache.Expiring
-	// Placements caches whether a node can take an evicted member. If it is nil, every observation checks that.
+	// Placements caches whether a node can take an evicted member, and the nodes for advice. If it is nil, every observation reads them.
 	Placements *cache.Expiring
 	// Self identifies this operator as "namespace/name".
 	Self string
@@ -168,7 +168,7 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 	res.observeUnusedPVCs(cluster)
 	res.observeQuorumLossTimeout(cluster, o.Now())
 	res.observeWaking(cluster, o.Now())
-	if err := o.observePodProblems(ctx, res.ownedStatefulSet(cluster), res); err != nil {
+	if err := o.observePodProblems(ctx, cluster, res); err != nil {
 		return nil, err
 	}
 	if err := o.observeCordons(ctx, res); err != nil {
@@ -180,7 +180,6 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 	if err := o.observeEvictions(ctx, cluster, res); err != nil {
 		return nil, err
 	}
-	res.explainIgnoredNodeSharing(cluster)
 	return res, o.observeAdmission(ctx, cluster, res)
 }
 

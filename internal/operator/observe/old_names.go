@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -17,6 +16,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/oldnames"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -35,7 +37,7 @@ type OldNames struct {
 	// StatefulSet is a valid name, or empty if there is nothing to check.
 	StatefulSet string
 	// Problem is the message of the condition OldNamesBroken, or empty.
-	Problem string
+	Problem message.Message
 	// NextCheck is zero if there is nothing to check until the annotation changes.
 	NextCheck  time.Time
 	annotation string
@@ -82,10 +84,10 @@ func (o *Observer) readOldNames(ctx context.Context, c *v1alpha1.EtcdCluster, re
 	}
 	checked := OldNames{StatefulSet: record.StatefulSet, NextCheck: o.Now().Add(oldNamesInterval), annotation: annotation, hadPods: hasPods}
 	if err != nil && reported != nil {
-		checked.Problem = reported.Message
+		checked.Problem = diagnosis.Read(c.Status.Conditions, c.Status.Diagnoses, reported.Type)
 	} else if len(faults) > 0 {
-		checked.Problem = fmt.Sprintf("%s Clients of the old etcd's names may get old data, or no answer. Run `kubectl quorate import -n %s %s --into %s`.",
-			strings.Join(faults, " "), c.Namespace, record.StatefulSet, c.Name)
+		checked.Problem = message.Message{Cause: faults}.Note("Clients of the old etcd's names may get old data, or no answer.").
+			Advise(advice.RepairOldNames.With("statefulSet", record.StatefulSet))
 	}
 	return checked
 }

@@ -100,7 +100,7 @@ func TestOldNameFaults(t *testing.T) {
 	} {
 		m := newMovedCluster()
 		test.change(m)
-		if got := m.check(t, 0, OldNames{}).Problem; !strings.Contains(got, test.want) || (got == "") != (test.want == "") {
+		if got := m.check(t, 0, OldNames{}).Problem.String(); !strings.Contains(got, test.want) || (got == "") != (test.want == "") {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}
 	}
@@ -111,8 +111,8 @@ func TestStoppedOldPods(t *testing.T) {
 	m := newMovedCluster()
 	m.set.Status.Replicas = 3
 	first := m.check(t, 0, OldNames{})
-	if second := m.check(t, oldNamesInterval, first); first.Problem != "" || !strings.Contains(second.Problem, "runs again") {
-		t.Errorf("got %q, and then %q", first.Problem, second.Problem)
+	if second := m.check(t, oldNamesInterval, first); first.Problem.String() != "" || !strings.Contains(second.Problem.String(), "runs again") {
+		t.Errorf("got %q, and then %q", first.Problem.String(), second.Problem.String())
 	}
 }
 

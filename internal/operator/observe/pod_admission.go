@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -11,6 +12,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/admission"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -27,7 +29,7 @@ func (o *Observer) observeAdmission(ctx context.Context, c *v1alpha1.EtcdCluster
 		return nil
 	}
 	sts := res.desiredStatefulSet()
-	forecast, err := o.observePodAdmission(ctx, res.preferLiveStatefulSet(sts), res)
+	forecast, err := o.observePodAdmission(ctx, c, res.preferLiveStatefulSet(sts), res)
 	switch {
 	case err != nil || !restorePending && replacedIndex < 0:
 		return err
@@ -37,7 +39,7 @@ func (o *Observer) observeAdmission(ctx context.Context, c *v1alpha1.EtcdCluster
 	if v := o.newAdmissionChecker().CheckStatefulSet(ctx, resource.WithNewPVCTemplates(sts, c)); v.Outcome == admission.Rejected {
 		request.StatefulSetRejection = v.Message
 	} else {
-		recordVerdict(&obs.Template, v)
+		recordVerdict(&obs.Template, v, adviseOnRejection(c, v))
 	}
 	return o.observeRestoreAdmission(ctx, c, res, &forecast)
 }
@@ -55,12 +57,13 @@ func (o *Observer) observeReplacementAdmission(
 	ctx context.Context, c *v1alpha1.EtcdCluster, res *Result, oldPVC *corev1.PersistentVolumeClaim, forecast *admission.Forecast,
 ) error {
 	if size := res.VolumeSize; oldPVC != nil {
-		recordVerdict(&res.Observation.Template, forecast.CheckPVC(oldPVC, size, cmp.Or(c.Spec.Storage.StorageClassName, oldPVC.Spec.StorageClassName)))
+		v := forecast.CheckPVC(oldPVC, size, cmp.Or(c.Spec.Storage.StorageClassName, oldPVC.Spec.StorageClassName))
+		recordVerdict(&res.Observation.Template, v, adviseOnRejection(c, v))
 	}
 	if res.NextStatefulSet == nil || res.statefulSet == nil {
 		return nil
 	}
-	_, err := o.observePodAdmission(ctx, res.statefulSet, res)
+	_, err := o.observePodAdmission(ctx, c, res.statefulSet, res)
 	return err
 }
 
@@ -70,7 +73,7 @@ func (o *Observer) newAdmissionChecker() admission.Checker {
 
 // observePodAdmission checks pods from the StatefulSet's template, and stores any rejection in
 // res.Observation.Template. It returns the forecast for further checks.
-func (o *Observer) observePodAdmission(ctx context.Context, sts *appsv1.StatefulSet, res *Result) (admission.Forecast, error) {
+func (o *Observer) observePodAdmission(ctx context.Context, c *v1alpha1.EtcdCluster, sts *appsv1.StatefulSet, res *Result) (admission.Forecast, error) {
 	var currentPods []*corev1.Pod
 	for _, m := range res.Observation.Members {
 		if pod := res.Pods[m.Name]; pod != nil {
@@ -81,31 +84,62 @@ func (o *Observer) observePodAdmission(ctx context.Context, sts *appsv1.Stateful
 	if err != nil {
 		return forecast, err
 	}
-	if o.exceedsAllNodes(ctx, forecast.Requests()) {
-		forecast.Verdict = admission.Verdict{Outcome: admission.ExceedsNodes}
+	remedies := adviseOnRejection(c, forecast.Verdict)
+	if requests := forecast.Requests(); o.exceedsAllNodes(ctx, requests) {
+		isShort := func(name corev1.ResourceName) bool {
+			return o.exceedsAllNodes(ctx, corev1.ResourceList{name: requests[name]})
+		}
+		forecast.Verdict, remedies = admission.Verdict{Outcome: admission.ExceedsNodes}, listAdvice(lowerRequests(c, isShort), advice.AddLargerNode)
+	} else if forecast.Outcome == admission.ExceedsQuota {
+		remedies = adviseOnQuota(c, forecast.Message, forecast.QuotaExtension)
 	}
-	recordVerdict(&res.Observation.Template, forecast.Verdict)
+	recordVerdict(&res.Observation.Template, forecast.Verdict, remedies)
 	return forecast, nil
 }
 
 // recordVerdict stores an admission verdict in t. It keeps the first definite rejection and the first inconclusive result.
-func recordVerdict(t *state.Template, v admission.Verdict) {
-	setOnce := func(field **state.Problem, reason reason.Reason, advice string) {
-		*field = cmp.Or(*field, &state.Problem{Reason: reason, Message: v.Explain() + advice, Transient: v.Outcome == admission.NoAnswer})
+func recordVerdict(t *state.Template, v admission.Verdict, remedies []advice.Advice) {
+	setOnce := func(field **state.Problem, reason reason.Reason, note string) {
+		*field = cmp.Or(*field, &state.Problem{Reason: reason, Message: v.Explain() + note, Advice: remedies, Transient: v.Outcome == admission.NoAnswer})
 	}
 	switch v.Outcome {
 	case admission.ExceedsNodes:
-		setOnce(&t.PodRejection, reason.Unschedulable, " Quorate sees a new node within five minutes. If you use a node autoscaler, see "+
-			"https://github.com/quorate/quorate/blob/main/docs/rollout.md#resources.")
-	case admission.ExceedsQuota:
+		setOnce(&t.PodRejection, reason.Unschedulable, "")
+	case admission.ExceedsQuota, admission.LacksResources:
 		setOnce(&t.PodRejection, reason.QuotaExceeded, "")
 	case admission.BreaksLimitRange, admission.PVCBreaksLimitRange, admission.TooManyRules:
 		setOnce(&t.PodRejection, reason.PodRejected, "")
 	case admission.Rejected:
-		setOnce(&t.PossiblePodRejection, reason.PodRejected, " A policy must also allow the operator's ServiceAccount to create this pod.")
+		setOnce(&t.PossiblePodRejection, reason.PodRejected, ". The dry run is made by the operator's ServiceAccount, which a policy may treat differently")
 	case admission.NoAnswer:
-		setOnce(&t.PossiblePodRejection, reason.CheckingAdmission, " Quorate tries again.")
+		setOnce(&t.PossiblePodRejection, reason.CheckingAdmission, ". Quorate tries again")
 	}
+}
+
+// adviseOnRejection returns how to get a member's pod or PVC past admission.
+func adviseOnRejection(c *v1alpha1.EtcdCluster, v admission.Verdict) []advice.Advice {
+	switch template := c.Spec.PodTemplate; v.Outcome {
+	case admission.ExceedsQuota:
+		return listAdvice(advice.RaiseResourceQuota)
+	case admission.LacksResources:
+		return listAdvice(completeResources(c))
+	case admission.BreaksLimitRange:
+		return listAdvice(advice.SetMemberResources, advice.ChangeLimitRange)
+	case admission.PVCBreaksLimitRange:
+		return listAdvice(advice.ChangeLimitRange)
+	case admission.TooManyRules:
+		return listAdvice(advice.ShortenQuotaRules)
+	case admission.NoAnswer:
+		return listAdvice(advice.CheckPodWebhooks)
+	default:
+		return listAdvice(removePodSetting("priorityClassName").If(template.PriorityClassName != "" && strings.Contains(v.Message, "PriorityClass")),
+			removePodSetting("serviceAccountName").If(template.ServiceAccountName != "" && strings.Contains(v.Message, "service account")), advice.AllowMemberPods)
+	}
+}
+
+// adviseOnQuota returns the advice for a message about an exceeded quota. extension is empty if the amounts are unknown.
+func adviseOnQuota(c *v1alpha1.EtcdCluster, cause string, extension advice.Advice) []advice.Advice {
+	return listAdvice(cmp.Or(extension, advice.RaiseResourceQuota), lowerRequests(c, isNamedIn(cause, "requests.")))
 }
 
 // preferLiveStatefulSet returns the live StatefulSet if it matches the spec, and otherwise desired. Only the live one

@@ -16,8 +16,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	quantity "k8s.io/apimachinery/pkg/api/resource"
+
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/admission"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
@@ -30,22 +33,43 @@ func TestVerdictsOfAdmission(t *testing.T) {
 	for outcome, want := range map[admission.Outcome]struct {
 		conclusive bool
 		reason     reason.Reason
-		advice     string
+		advice     advice.Advice
 	}{
-		admission.ExceedsNodes:     {true, reason.Unschedulable, "add larger nodes"},
-		admission.ExceedsQuota:     {true, reason.QuotaExceeded, "Change the quota"},
-		admission.BreaksLimitRange: {true, reason.PodRejected, "change the LimitRange"},
-		admission.Rejected:         {false, reason.PodRejected, "fix what the refusal names"},
-		admission.TooManyRules:     {true, reason.PodRejected, "Delete some"},
-		admission.NoAnswer:         {false, reason.CheckingAdmission, "check the admission webhooks"},
+		admission.LacksResources:   {true, reason.QuotaExceeded, advice.SetMemberResources},
+		admission.ExceedsQuota:     {true, reason.QuotaExceeded, advice.RaiseResourceQuota},
+		admission.BreaksLimitRange: {true, reason.PodRejected, advice.SetMemberResources},
+		admission.Rejected:         {false, reason.PodRejected, advice.AllowMemberPods},
+		admission.TooManyRules:     {true, reason.PodRejected, advice.ShortenQuotaRules},
+		admission.NoAnswer:         {false, reason.CheckingAdmission, advice.CheckPodWebhooks},
 	} {
 		var template state.Template
-		recordVerdict(&template, admission.Verdict{Outcome: admission.NotChecked})
-		recordVerdict(&template, admission.Verdict{Outcome: outcome})
+		recordVerdict(&template, admission.Verdict{Outcome: admission.NotChecked}, nil)
+		recordVerdict(&template, admission.Verdict{Outcome: outcome}, adviseOnRejection(newCluster(), admission.Verdict{Outcome: outcome}))
 		got := cmp.Or(template.PodRejection, template.PossiblePodRejection, &state.Problem{})
-		if (template.PodRejection != nil) != want.conclusive || got.Reason != want.reason || !strings.Contains(got.Message, want.advice) ||
+		if (template.PodRejection != nil) != want.conclusive || got.Reason != want.reason || got.Advice[0].Name != want.advice.Name ||
 			got.Transient != (outcome == admission.NoAnswer) {
 			t.Errorf("%s: refused %+v, in doubt %+v", outcome, template.PodRejection, template.PossiblePodRejection)
+		}
+	}
+}
+
+// TestAdviceBeforeARollout verifies that the first command for a pod that would not fit changes only what is short.
+func TestAdviceBeforeARollout(t *testing.T) {
+	c, sts := newCluster(), newStatefulSet(3)
+	c.Spec.PodTemplate.Resources.Requests = corev1.ResourceList{"cpu": quantity.MustParse("64"), "memory": quantity.MustParse("1Gi")}
+	sts.Spec.Template.Spec.Containers = []corev1.Container{{Resources: c.Spec.PodTemplate.Resources}}
+	small := corev1.ResourceList{"cpu": quantity.MustParse("4"), "memory": quantity.MustParse("8Gi")}
+	for want, obstacle := range map[string]client.Object{
+		`{"requests":{"cpu":"100m"}}`: &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Status: corev1.NodeStatus{Allocatable: small}},
+		`resourcequota team --type merge -p '{"spec":{"hard":{"cpu":"64"}}}'`: &corev1.ResourceQuota{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "team"}, Status: corev1.ResourceQuotaStatus{Hard: small},
+		},
+	} {
+		o, res := newTestObserver(nil, obstacle), newUnreachableResult(newPod("demo-0", "set"), nil)
+		o.DryRun, o.Nodes = fake.NewClientBuilder().Build(), &NodeCache{}
+		_, err := o.observePodAdmission(t.Context(), c, sts, res)
+		if got := res.Observation.Template.PodRejection; err != nil || got == nil || !strings.Contains(got.Advice[0].Command, want) {
+			t.Errorf("got %+v, want %s: %v", got, want, err)
 		}
 	}
 }

@@ -16,7 +16,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/admission"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/podstatus"
 	"github.com/quorate/quorate/internal/operator/observe/classify"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -28,13 +32,16 @@ import (
 const diagnosisDelay = 3 * time.Second
 
 // observePodProblems sets the Problem of each unreachable member in res, if Kubernetes reports a cause.
-func (o *Observer) observePodProblems(ctx context.Context, sts *appsv1.StatefulSet, res *Result) error {
+func (o *Observer) observePodProblems(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
 	for i := range res.Observation.Members {
 		m := &res.Observation.Members[i]
+		if m.PendingResize != "" {
+			m.ResizeAdvice = adviseOnResize(c, res.Pods[m.Name])
+		}
 		if m.Agent != nil {
 			continue
 		}
-		problem, err := o.diagnoseMember(ctx, sts, res, m)
+		problem, err := o.diagnoseMember(ctx, c, res, m)
 		if err != nil {
 			return err
 		}
@@ -43,8 +50,8 @@ func (o *Observer) observePodProblems(ctx context.Context, sts *appsv1.StatefulS
 	return nil
 }
 
-func (o *Observer) diagnoseMember(ctx context.Context, sts *appsv1.StatefulSet, res *Result, m *state.Member) (*state.Problem, error) {
-	pod, pvc := res.Pods[m.Name], res.PVCs[m.Name]
+func (o *Observer) diagnoseMember(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result, m *state.Member) (*state.Problem, error) {
+	sts, pod, pvc := res.ownedStatefulSet(c), res.Pods[m.Name], res.PVCs[m.Name]
 	switch {
 	case pod == nil && !isPodExpected(sts, m):
 		return nil, nil
@@ -55,15 +62,15 @@ func (o *Observer) diagnoseMember(ctx context.Context, sts *appsv1.StatefulSet, 
 		if problem := o.diagnoseLeftoverPod(res.leftoverPods[string(m.Name)]); problem != nil {
 			return problem, nil
 		}
-		return o.diagnoseMissingPod(ctx, sts, m)
+		return o.diagnoseMissingPod(ctx, c, sts, m, max(1, res.Desired.Replicas-len(res.Pods)))
 	case pvc != nil && pvc.Status.Phase == corev1.ClaimPending:
-		return o.diagnosePendingPVC(ctx, pvc, pod, storageClassAdvice(&res.Observation))
+		return o.diagnosePendingPVC(ctx, c, pvc, pod, &res.Observation)
 	case pod.DeletionTimestamp != nil && pod.Spec.NodeName != "":
 		return o.diagnoseNode(ctx, pod)
 	case pod.DeletionTimestamp != nil:
 		return nil, nil
 	default:
-		return o.diagnosePod(ctx, pod)
+		return o.diagnosePod(ctx, c, pod)
 	}
 }
 
@@ -76,62 +83,73 @@ func isPodExpected(sts *appsv1.StatefulSet, m *state.Member) bool {
 	return ok && n < replicasOf(sts)
 }
 
-// diagnoseMissingPod returns why the StatefulSet controller could not create the member's pod, or nil.
-func (o *Observer) diagnoseMissingPod(ctx context.Context, sts *appsv1.StatefulSet, m *state.Member) (*state.Problem, error) {
+// diagnoseMissingPod returns why the StatefulSet controller could not create the member's pod, or nil. missingPods is how
+// many pods the cluster lacks.
+func (o *Observer) diagnoseMissingPod(
+	ctx context.Context, c *v1alpha1.EtcdCluster, sts *appsv1.StatefulSet, m *state.Member, missingPods int,
+) (*state.Problem, error) {
 	event, err := o.findLastEvent(ctx, sts, "StatefulSet", func(e corev1.Event) bool {
 		return (e.Reason == "FailedCreate" || e.Reason == "SuccessfulCreate") && (strings.Contains(e.Message, string(m.Name)) || sts.Status.Replicas == 0)
 	})
 	if err != nil || event == nil || event.Reason == "SuccessfulCreate" {
 		return nil, err // A later success supersedes earlier failures.
 	}
-	message := bounds.SanitizeText(event.Message)
-	if _, cause, found := strings.Cut(message, " failed error: "); found {
-		message = cause
+	cause := event.Message
+	if _, after, found := strings.Cut(cause, " failed error: "); found {
+		cause = after
 	}
-	problemReason := reason.PodRejected
-	advice := "Fix this cause."
-	transient := strings.HasSuffix(message, "is being deleted") && o.Now().Sub(lastEventTime(*event)) < schedulingGracePeriod
-	if transient {
-		advice = "This ends by itself once the old PVC is gone."
-	}
-	if classify.APIError(message).Cause == state.CauseQuotaExceeded {
-		problemReason, advice = reason.QuotaExceeded, "Raise the namespace's ResourceQuota."
-		if strings.Contains(message, "cpu=") || strings.Contains(message, "memory=") {
-			advice += " Or ask for less in spec.podTemplate.resources."
-		}
+	problem := &state.Problem{Reason: reason.PodRejected, Message: "its pod cannot be created: " + message.Clause(bounds.SanitizeText(cause))}
+	switch {
+	case strings.HasSuffix(cause, "is being deleted"):
+		problem.Message += ". This ends by itself once the old PVC is gone"
+		problem.Transient = o.Now().Sub(lastEventTime(*event)) < schedulingGracePeriod
+	case classify.APIError(cause).Cause == state.CauseQuotaExceeded:
+		extension := admission.AdviseOnQuotaError(cause, missingPods+1) // A validation pod runs beside the members.
+		problem.Reason, problem.Advice = reason.QuotaExceeded, adviseOnQuota(c, cause, extension)
+	default:
+		problem.Advice = adviseOnRejection(c, admission.ClassifyMessage(cause))
 	}
 	// The StatefulSet controller backs off for up to 1000 seconds. It retries immediately when the StatefulSet
 	// changes, but not when a quota changes.
-	advice += fmt.Sprintf(" Kubernetes can take 17 minutes to retry. To retry now, run `kubectl -n %s annotate --overwrite statefulset %s retry=$RANDOM`.",
-		sts.Namespace, sts.Name)
-	return &state.Problem{Reason: problemReason, Transient: transient, Message: fmt.Sprintf(
-		"its pod cannot be created: %s. %s", strings.TrimSuffix(message, "."), advice)}, nil
+	problem.Advice = append(problem.Advice, advice.RetryPodCreation)
+	return problem, nil
 }
 
-// storageClassAdvice returns instructions for switching to another StorageClass.
-func storageClassAdvice(obs *state.Observation) string {
-	const setClassAdvice = "set spec.storage.storageClassName to an existing StorageClass"
-	if restore := obs.Record.Restore; restore != nil && !restore.Completed && !obs.WasFormed() {
-		return "delete the EtcdRestore, " + setClassAdvice + ", and restore again"
+// adviseOnStorageClass returns how to switch from the StorageClass of a PVC to the default one, or to the only other one.
+func (o *Observer) adviseOnStorageClass(ctx context.Context, pvc *corev1.PersistentVolumeClaim, obs *state.Observation) advice.Advice {
+	classes, values := &storagev1.StorageClassList{}, []any{}
+	_ = o.Live.List(ctx, classes, client.Limit(100)) // Without the list, the user fills in the name.
+	others := slices.DeleteFunc(classes.Items, func(class storagev1.StorageClass) bool { return ptr.Equal(&class.Name, pvc.Spec.StorageClassName) })
+	for _, class := range others {
+		if len(others) == 1 || class.Annotations["storageclass.kubernetes.io/is-default-class"] == "true" {
+			values = []any{"storageClass", class.Name}
+		}
 	}
-	return setClassAdvice
+	if restore := obs.Record.Restore; restore.InProgress() && !obs.WasFormed() {
+		return advice.RestoreWithOtherClass.With(append(values, "restore", restore.Name)...)
+	}
+	return advice.SetStorageClass.With(values...)
 }
 
 // diagnosePendingPVC returns why a PVC does not bind, or nil. Waiting for the first consumer is normal until the pod
 // is scheduled.
-func (o *Observer) diagnosePendingPVC(ctx context.Context, pvc *corev1.PersistentVolumeClaim, pod *corev1.Pod, classAdvice string) (*state.Problem, error) {
+func (o *Observer) diagnosePendingPVC(
+	ctx context.Context, c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim, pod *corev1.Pod, obs *state.Observation,
+) (*state.Problem, error) {
 	if o.Now().Sub(pvc.CreationTimestamp.Time) < diagnosisDelay {
 		return nil, nil
 	}
-	class := pvc.Spec.StorageClassName
+	class, provide := pvc.Spec.StorageClassName, advice.ProvideVolume.With("size", pvc.Spec.Resources.Requests.Storage())
+	needsOtherClass := func(why reason.Reason, cause string, alternative advice.Advice) (*state.Problem, error) {
+		return &state.Problem{
+			Reason: why, Message: fmt.Sprintf("its PVC %q %s", pvc.Name, cause), Advice: []advice.Advice{o.adviseOnStorageClass(ctx, pvc, obs), alternative},
+		}, nil
+	}
 	if ptr.Equal(class, new("")) {
-		return &state.Problem{Reason: reason.VolumePending, Message: fmt.Sprintf(
-			"its PVC %q asks for a PersistentVolume without a StorageClass, and none is available. Create one with ReadWriteOnce and at least %s. Or %s",
-			pvc.Name, pvc.Spec.Resources.Requests.Storage(), classAdvice)}, nil
+		return needsOtherClass(reason.VolumePending, "asks for a PersistentVolume without a StorageClass, and none is available", provide)
 	}
 	if class == nil {
-		return &state.Problem{Reason: reason.NoStorageClass, Message: fmt.Sprintf(
-			"its PVC %q names no StorageClass, and there is no default one. Mark a StorageClass as default. Or %s", pvc.Name, classAdvice)}, nil
+		return needsOtherClass(reason.NoStorageClass, "names no StorageClass, and there is no default one", advice.CreateStorageClass)
 	}
 	storageClass := &storagev1.StorageClass{}
 	found, err := o.getLive(ctx, *class, storageClass)
@@ -139,30 +157,29 @@ func (o *Observer) diagnosePendingPVC(ctx context.Context, pvc *corev1.Persisten
 		return nil, err
 	}
 	if err == nil && !found {
-		return &state.Problem{Reason: reason.NoStorageClass, Message: fmt.Sprintf(
-			"its PVC %q needs the StorageClass %q, which does not exist. Create that StorageClass. Or %s", pvc.Name, *class, classAdvice)}, nil
+		return needsOtherClass(reason.NoStorageClass, fmt.Sprintf("needs the StorageClass %q, which does not exist", *class), advice.CreateStorageClass)
 	}
-	message, err := o.findLastEventMessage(ctx, pvc, "PersistentVolumeClaim", func(e corev1.Event) bool { return e.Type == corev1.EventTypeWarning })
+	cause, err := o.findLastEventMessage(ctx, pvc, "PersistentVolumeClaim", func(e corev1.Event) bool { return e.Type == corev1.EventTypeWarning })
 	if err != nil {
 		return nil, err
 	}
-	transient := o.mayBeProvisioning(pvc, storageClass)
-	if message != "" {
-		return &state.Problem{Reason: reason.VolumePending, Transient: transient, Message: fmt.Sprintf(
-			"its PVC %q does not bind: %s. Check the provisioner of StorageClass %q", pvc.Name, strings.TrimSuffix(message, "."), *class)}, nil
-	}
-	schedulerMessage := unschedulableMessage(pod)
-	switch {
+	switch schedulerMessage := unschedulableMessage(pod); {
+	case cause != "":
 	case schedulerMessage == "" && pod.Spec.NodeName == "":
 		return nil, nil
 	case schedulerMessage != "" && !isWaitingForVolume(schedulerMessage):
-		return o.diagnoseScheduling(pod), nil
-	case schedulerMessage == "":
-		schedulerMessage = "nothing says why"
+		return o.diagnoseScheduling(c, pod), nil
+	default:
+		cause = cmp.Or(schedulerMessage, "no Event says why")
 	}
-	return &state.Problem{Reason: reason.VolumePending, Transient: transient, Message: fmt.Sprintf(
-		"its PVC %q does not bind: %s. Check that the provisioner of StorageClass %q runs, or create a PersistentVolume that fits",
-		pvc.Name, strings.TrimSuffix(schedulerMessage, "."), *class)}, nil
+	problem := &state.Problem{
+		Reason: reason.VolumePending, Transient: o.mayBeProvisioning(pvc, storageClass), Advice: []advice.Advice{provide},
+		Message: fmt.Sprintf("its PVC %q of StorageClass %q does not bind: %s", pvc.Name, *class, message.Clause(cause)),
+	}
+	if !problem.Transient && !obs.WasFormed() {
+		problem.Advice = append(problem.Advice, o.adviseOnStorageClass(ctx, pvc, obs))
+	}
+	return problem, nil
 }
 
 // provisioningGracePeriod is how long a provisioner may take to create a volume, including failed attempts.
@@ -174,17 +191,17 @@ func (o *Observer) mayBeProvisioning(pvc *corev1.PersistentVolumeClaim, class *s
 }
 
 // isWaitingForVolume reports whether the scheduler's message is about an unbound volume. Adding a node would not help then.
-func isWaitingForVolume(message string) bool {
-	return slices.Contains(classify.Scheduling(message), state.CauseVolumeUnbound)
+func isWaitingForVolume(schedulerMessage string) bool {
+	return slices.Contains(classify.Scheduling(schedulerMessage), state.CauseVolumeUnbound)
 }
 
 // diagnosePod returns why a pod does not run, or nil. It checks scheduling, the member container, the node, the
 // mounts and injected containers, in that order.
-func (o *Observer) diagnosePod(ctx context.Context, pod *corev1.Pod) (*state.Problem, error) {
-	if problem := o.diagnoseScheduling(pod); problem != nil {
+func (o *Observer) diagnosePod(ctx context.Context, c *v1alpha1.EtcdCluster, pod *corev1.Pod) (*state.Problem, error) {
+	if problem := o.diagnoseScheduling(c, pod); problem != nil {
 		return problem, nil
 	}
-	if problem := diagnoseMemberContainer(pod); problem != nil {
+	if problem := diagnoseMemberContainer(c, pod); problem != nil {
 		return problem, nil
 	}
 	if pod.Spec.NodeName == "" {
@@ -197,7 +214,7 @@ func (o *Observer) diagnosePod(ctx context.Context, pod *corev1.Pod) (*state.Pro
 	if sidecarProblem != nil && hasSandbox(pod) {
 		return sidecarProblem, nil
 	}
-	setupProblem, err := o.diagnosePodSetup(ctx, pod)
+	setupProblem, err := o.diagnosePodSetup(ctx, c, pod)
 	return cmp.Or(setupProblem, sidecarProblem), err
 }
 
@@ -208,37 +225,46 @@ func cannotPullImage(status corev1.ContainerStatus) bool {
 
 // diagnoseMemberContainer returns a problem if the kubelet cannot pull, create or keep running the member container,
 // and nil otherwise.
-func diagnoseMemberContainer(pod *corev1.Pod) *state.Problem {
-	status := podstatus.Container(pod, resource.ContainerName)
-	if cannotPullImage(status) {
-		return &state.Problem{Reason: reason.ImagePullFailed, Message: fmt.Sprintf("its image %s cannot be pulled (the Events of the pod say why). "+
-			"Check that this image exists for spec.version and that nodes reach the registry (spec.podTemplate.imagePullSecrets), "+
-			"or load the image into the nodes", status.Image)}
-	}
-	if waiting := status.State.Waiting; waiting != nil {
-		switch waiting.Reason {
-		case "CrashLoopBackOff":
-			return &state.Problem{Reason: reason.PodCrashLooping, Message: fmt.Sprintf("its container is crash-looping%s", describeLastExit(status, pod.Name))}
-		case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":
-			return &state.Problem{Reason: reason.PodCrashLooping, Message: "its container cannot be created: " +
-				strings.TrimSuffix(waiting.Message, ".") + ". Fix this cause"}
-		}
+func diagnoseMemberContainer(c *v1alpha1.EtcdCluster, pod *corev1.Pod) *state.Problem {
+	status, template := podstatus.Container(pod, resource.ContainerName), c.Spec.PodTemplate
+	waiting, last := cmp.Or(status.State.Waiting, &corev1.ContainerStateWaiting{}), cmp.Or(status.State.Terminated, status.LastTerminationState.Terminated)
+	isCrashLooping := waiting.Reason == "CrashLoopBackOff"
+	wasOOMKilled := last != nil && (last.Reason == "OOMKilled" || classify.IsOutOfMemory(last.Message))
+	switch {
+	case cannotPullImage(status):
+		hasPullPolicy := template.ImagePullPolicy == corev1.PullAlways || template.ImagePullPolicy == corev1.PullNever
+		return newProblem(reason.ImagePullFailed, fmt.Sprintf("its image %s cannot be pulled", status.Image),
+			removePodSetting("imagePullPolicy").If(hasPullPolicy), advice.SetImagePullSecret, advice.ProvideMemberImage)
+	case wasOOMKilled && (isCrashLooping || status.State.Terminated != nil), classify.IsOutOfMemory(waiting.Message):
+		problem := describeOutOfMemory(c, pod, reason.PodCrashLooping)
+		problem.Transient = status.State.Terminated != nil && status.RestartCount == 0 // The kubelet restarts it at once.
+		return problem
+	case isCrashLooping && last != nil:
+		return newProblem(reason.PodCrashLooping, fmt.Sprintf("its container is crash-looping with exit code %d", last.ExitCode),
+			advice.ReadCrashLog.With("pod", pod.Name))
+	case isCrashLooping:
+		return newProblem(reason.PodCrashLooping, "its container is crash-looping", advice.ReadCrashLog.With("pod", pod.Name))
+	case slices.Contains([]string{"CreateContainerConfigError", "CreateContainerError", "RunContainerError"}, waiting.Reason):
+		return newProblem(reason.PodCrashLooping, "its container cannot be created: "+message.Clause(bounds.SanitizeText(waiting.Message)),
+			removePodSetting("env").If(len(template.Env) > 0 && waiting.Reason == "CreateContainerConfigError"), advice.InspectPod.With("pod", pod.Name))
 	}
 	return nil
 }
 
-// describeLastExit returns a message suffix with the container's last exit code and the next step for the user.
-func describeLastExit(status corev1.ContainerStatus, podName string) string {
-	logsAdvice := fmt.Sprintf(". See why: kubectl logs --previous %s", podName)
-	switch last := status.LastTerminationState.Terminated; {
-	case last == nil:
-		return logsAdvice
-	case last.Reason == "OOMKilled":
-		return fmt.Sprintf(": exit code %d (out of memory). etcd holds its key index, responses and the raft log of recent writes in memory, "+
-			"so large values need more. Raise spec.podTemplate.resources.limits.memory", last.ExitCode)
-	default:
-		return fmt.Sprintf(": exit code %d%s", last.ExitCode, logsAdvice)
-	}
+// newProblem returns a problem with the advice that is not empty.
+func newProblem(why reason.Reason, cause string, all ...advice.Advice) *state.Problem {
+	return &state.Problem{Reason: why, Message: cause, Advice: listAdvice(all...)}
+}
+
+// listAdvice drops empty and repeated advice.
+func listAdvice(all ...advice.Advice) []advice.Advice { return message.New("", all...).Advice }
+
+func removePodSetting(field string) advice.Advice {
+	return advice.RemovePodSetting.With("field", field)
+}
+
+func adviseOnLostNode(name string) []advice.Advice {
+	return []advice.Advice{advice.BringNodeBack.With("node", name), advice.MarkNodeOutOfService.With("node", name)}
 }
 
 // diagnoseNode returns a problem if the pod's node is not ready or was deleted. That alone is not evidence that the
@@ -252,19 +278,22 @@ func (o *Observer) diagnoseNode(ctx context.Context, pod *corev1.Pod) (*state.Pr
 	if err != nil {
 		return nil, err
 	}
-	if !found {
-		return &state.Problem{Reason: reason.NodeNotReady, Message: fmt.Sprintf("its node %q no longer exists", pod.Spec.NodeName)}, nil
+	switch {
+	case !found:
+		return newProblem(reason.NodeNotReady, fmt.Sprintf("its node %q no longer exists", pod.Spec.NodeName)), nil
+	case !isNodeDown(node):
+		return nil, nil
+	case isOutOfService(*node):
+		return newProblem(reason.NodeNotReady, fmt.Sprintf("its node %q is out of service", node.Name)), nil
+	default:
+		return newProblem(reason.NodeNotReady, fmt.Sprintf("its node %q is not ready", node.Name), adviseOnLostNode(node.Name)...), nil
 	}
-	for _, c := range node.Status.Conditions {
-		if c.Type == corev1.NodeReady && c.Status != corev1.ConditionTrue {
-			if isOutOfService(*node) {
-				return &state.Problem{Reason: reason.NodeNotReady, Message: fmt.Sprintf("its node %q is out of service", node.Name)}, nil
-			}
-			return &state.Problem{Reason: reason.NodeNotReady, Message: fmt.Sprintf("its node %q is not ready. Bring the node back. "+
-				"Only if its machine is off, delete the Node or taint it node.kubernetes.io/out-of-service=nodeshutdown:NoExecute", node.Name)}, nil
-		}
-	}
-	return nil, nil
+}
+
+func isNodeDown(node *corev1.Node) bool {
+	return slices.ContainsFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool {
+		return c.Type == corev1.NodeReady && c.Status != corev1.ConditionTrue
+	})
 }
 
 // getLive reads a cluster-scoped object from the API server into obj, and reports whether it exists. These reads are

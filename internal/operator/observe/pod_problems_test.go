@@ -11,8 +11,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	quantity "k8s.io/apimachinery/pkg/api/resource"
+	"sigs.k8s.io/yaml"
+
 	"github.com/quorate/quorate/api/reason"
-	"github.com/quorate/quorate/internal/operator/observe/classify"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -22,13 +26,13 @@ func TestUnscheduled(t *testing.T) {
 	t.Parallel()
 	for age, wantTransient := range map[time.Duration]bool{0: true, 4 * time.Minute: true, 6 * time.Minute: false} {
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(now.Add(-age))}}
-		if problem := newTestObserver(nil).diagnoseScheduling(pod); problem != nil {
+		if problem := newTestObserver(nil).diagnoseScheduling(newCluster(), pod); problem != nil {
 			t.Errorf("a pod without a PodScheduled condition has %+v", problem)
 		}
 		pod.Status.Conditions = []corev1.PodCondition{
 			{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: "0/3 nodes."},
 		}
-		if problem := newTestObserver(nil).diagnoseScheduling(pod); problem == nil || problem.Transient != wantTransient {
+		if problem := newTestObserver(nil).diagnoseScheduling(newCluster(), pod); problem == nil || problem.Transient != wantTransient {
 			t.Errorf("after %v it is %+v", age, problem)
 		}
 	}
@@ -53,26 +57,29 @@ func TestSlowProvisioner(t *testing.T) {
 		class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "disks"}, Provisioner: c.provisioner}
 		pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(now.Add(-c.age))}}
 		pvc.Spec.StorageClassName = &class.Name
-		problem, err := newTestObserver(nil, class).diagnosePendingPVC(t.Context(), pvc, pod, "")
+		problem, err := newTestObserver(nil, class).diagnosePendingPVC(t.Context(), newCluster(), pvc, pod, &state.Observation{})
 		if err != nil || problem == nil || problem.Reason != reason.VolumePending || problem.Transient != c.wantTransient {
 			t.Errorf("%s after %v: %+v, %v", c.provisioner, c.age, problem, err)
 		}
 	}
 }
 
-// TestStorageClassAdvice verifies that only a restore in progress needs more than a corrected spec.
+// TestStorageClassAdvice verifies that only a restore in progress needs more than a corrected spec, and that the default class is offered.
 func TestStorageClassAdvice(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		obs  state.Observation
 		want string
 	}{
-		"new":                    {state.Observation{}, "set spec.storage.storageClassName"},
-		"formed":                 {state.Observation{Record: state.Record{ClusterID: 1}}, "set spec.storage.storageClassName"},
-		"being restored":         {state.Observation{Record: state.Record{Restore: &state.RestoreRecord{}}}, "delete the EtcdRestore"},
-		"an interrupted restore": {state.Observation{OtherEpochPVCs: []state.EpochPVC{{ClusterID: 1}}}, "set spec.storage.storageClassName"},
+		"new":                    {state.Observation{}, "set spec.storage.storageClassName to standard."},
+		"formed":                 {state.Observation{Record: state.Record{ClusterID: 1}}, "set spec.storage.storageClassName to standard."},
+		"being restored":         {state.Observation{Record: state.Record{Restore: &state.RestoreRecord{}}}, "delete EtcdRestore"},
+		"an interrupted restore": {state.Observation{OtherEpochPVCs: []state.EpochPVC{{ClusterID: 1}}}, "set spec.storage.storageClassName to standard."},
 	} {
-		if got := storageClassAdvice(&c.obs); !strings.HasPrefix(got, c.want) {
+		standard := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "standard"}}
+		standard.Annotations = map[string]string{"storageclass.kubernetes.io/is-default-class": "true"}
+		o := newTestObserver(nil, standard, &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "tape"}})
+		if got := o.adviseOnStorageClass(t.Context(), newPVC("data"), &c.obs).Text; !strings.Contains(got, c.want) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}
@@ -102,27 +109,9 @@ func TestAbsentPod(t *testing.T) {
 		"its PVC is terminating": {[]client.Object{recentFailure}, reason.PodRejected, true},
 		"it has succeeded since": {[]client.Object{oldFailure, success}, "", false},
 	} {
-		problem, err := newTestObserver(nil, c.events...).diagnoseMissingPod(t.Context(), sts, &state.Member{Name: "demo-0"})
+		problem, err := newTestObserver(nil, c.events...).diagnoseMissingPod(t.Context(), newCluster(), sts, &state.Member{Name: "demo-0"}, 1)
 		if err != nil || (problem == nil) != (c.want == "") || problem != nil && (problem.Reason != c.want || problem.Transient != c.wantTransient) {
 			t.Errorf("%s: %+v, %v", name, problem, err)
-		}
-	}
-}
-
-// TestUnschedulableOnCordonedNode verifies the advice to uncordon for a drained member whose volume cannot move to
-// another node.
-func TestUnschedulableOnCordonedNode(t *testing.T) {
-	for schedulerMessage, wantUncordon := range map[string]bool{
-		"1 node(s) were unschedulable, 2 node(s) didn't match PersistentVolume's node affinity.": true,
-		"1 node(s) were unschedulable, 2 node(s) had volume node affinity conflict.":             true,
-		"1 Insufficient cpu, 2 node(s) didn't match PersistentVolume's node affinity.":           false,
-		"1 node(s) were unschedulable, 2 node(s) didn't match pod topology spread constraints.":  false,
-	} {
-		pod := &corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{
-			{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: schedulerMessage},
-		}}}
-		if got := findSchedulingProblem(pod).Message; strings.Contains(got, "kubectl uncordon") != wantUncordon {
-			t.Errorf("want advice to uncordon: %t, got: %s", wantUncordon, got)
 		}
 	}
 }
@@ -151,7 +140,7 @@ func TestMountFailsAfterANodesRestart(t *testing.T) {
 			ObjectMeta: metav1.ObjectMeta{Name: "event"}, InvolvedObject: corev1.ObjectReference{Kind: "Pod", Name: pod.Name},
 			Reason: "FailedMount", Message: "path does not exist", LastTimestamp: ago(c.failureAge),
 		}
-		problem, err := newTestObserver(nil, event).diagnosePodSetup(t.Context(), pod)
+		problem, err := newTestObserver(nil, event).diagnosePodSetup(t.Context(), newCluster(), pod)
 		if err != nil || (problem != nil) != c.wantProblem || c.wantProblem && (problem.Reason != reason.MountFailed || problem.Transient != c.wantTransient) {
 			t.Errorf("%s: %+v, %v", name, problem, err)
 		}
@@ -162,38 +151,97 @@ func TestMountFailsAfterANodesRestart(t *testing.T) {
 // recreated.
 func TestFormerPodKeepsTheName(t *testing.T) {
 	t.Parallel()
-	sts := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo"}, Spec: appsv1.StatefulSetSpec{Replicas: new(int32(1))}}
 	for overdue, wantProblem := range map[time.Duration]bool{time.Second: false, 2 * time.Minute: true} {
 		old := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "demo-0", DeletionTimestamp: new(metav1.NewTime(now.Add(-overdue)))}}
-		res := &Result{leftoverPods: map[string]*corev1.Pod{old.Name: old}}
-		problem, err := newTestObserver(nil).diagnoseMember(t.Context(), sts, res, &state.Member{Name: "demo-0"})
+		res := &Result{statefulSet: newStatefulSet(1), leftoverPods: map[string]*corev1.Pod{old.Name: old}}
+		problem, err := newTestObserver(nil).diagnoseMember(t.Context(), newCluster(), res, &state.Member{Name: "demo-0"})
 		if err != nil || (problem != nil) != wantProblem || wantProblem && problem.Transient {
 			t.Errorf("%v after it should have ended: %+v, %v", overdue, problem, err)
 		}
 	}
 }
 
+func withPodTemplate(t *testing.T, podTemplate string) *v1alpha1.EtcdCluster {
+	c := newCluster()
+	must(t, yaml.UnmarshalStrict([]byte(podTemplate), &c.Spec.PodTemplate))
+	return c
+}
+
+// TestSchedulingAdvice verifies the first advice for each cause, with a node "a" of four CPUs and a tainted control plane.
 func TestSchedulingAdvice(t *testing.T) {
 	t.Parallel()
-	fields := map[string]string{
-		"3 Insufficient memory":                                  "podTemplate.resources",
-		"3 node(s) didn't match Pod's node affinity/selector":    "podTemplate.nodeSelector",
-		"3 node(s) had untolerated taint(s)":                     "podTemplate.tolerations",
-		"3 node(s) didn't match pod topology spread constraints": "podTemplate.topologySpreadConstraints",
-	}
-	for schedulerMessage, want := range fields {
-		for _, field := range fields {
-			if advice := schedulingAdvice(&state.Problem{Causes: classify.Scheduling(schedulerMessage)}); strings.Contains(advice, field) != (field == want) {
-				t.Errorf("after %q the advice is %q, want only %s", schedulerMessage, advice, want)
-			}
+	const taint, cordon, selector = "1 node(s) had untolerated taint(s), ", "1 node(s) were unschedulable, ", "didn't match Pod's node affinity/selector"
+	const spread = "didn't match pod topology spread constraints"
+	cordoned, tainted := corev1.NodeSpec{Unschedulable: true}, corev1.NodeSpec{Taints: []corev1.Taint{{Key: "gpu", Effect: corev1.TaintEffectNoSchedule}}}
+	for _, tc := range []struct {
+		cause, podTemplate string
+		node               corev1.NodeSpec
+		want               string
+	}{
+		{taint + "Insufficient memory", "", corev1.NodeSpec{}, "add a node"},
+		{taint + "Insufficient memory", "resources: {limits: {memory: 1Ti, cpu: 2}}", corev1.NodeSpec{}, `{"requests":{"memory":"256Mi"}}`},
+		{cordon + "Insufficient cpu", "resources: {requests: {cpu: 64}}", cordoned, `{"requests":{"cpu":"100m"}}`},
+		{cordon + selector, "nodeSelector: {pool: typo}", cordoned, `"nodeSelector":null`},
+		{selector, "affinity: {nodeAffinity: {}}", corev1.NodeSpec{}, `"affinity":null`},
+		{"didn't match pod anti-affinity rules", "affinity: {podAntiAffinity: {}}", corev1.NodeSpec{}, `"affinity":null`},
+		{taint + spread, "", corev1.NodeSpec{}, "ScheduleAnyway"},
+		{spread, "topologySpreadConstraints: [{whenUnsatisfiable: DoNotSchedule}]", corev1.NodeSpec{}, `"topologySpreadConstraints":null`},
+		{cordon + spread, "", cordoned, "kubectl uncordon a`"},
+		{taint + spread, "", tainted, `"key":"gpu"`},
+		{taint + spread, "tolerations: [{key: other}]", tainted, "kubectl taint node a gpu-"},
+	} {
+		c, pod := withPodTemplate(t, tc.podTemplate), &corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{
+			{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: tc.cause},
+		}}}
+		node, controlPlane := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Spec: tc.node}, &corev1.Node{Spec: tainted}
+		node.Status.Allocatable = corev1.ResourceList{"cpu": quantity.MustParse("4")}
+		controlPlane.Name, controlPlane.Labels = "0", map[string]string{"node-role.kubernetes.io/control-plane": ""}
+		problem := findSchedulingProblem(c, pod)
+		newTestObserver(nil, controlPlane, node).adviseOnNodes(t.Context(), c, problem, nil)
+		if !strings.Contains(problem.Advice[0].String(), tc.want) {
+			t.Errorf("%s with %q: got %v, want first %s", tc.cause, tc.podTemplate, problem.Advice, tc.want)
 		}
 	}
 }
 
-func TestOutOfMemoryNamesTheLog(t *testing.T) {
+// TestOutOfMemory verifies that the patch follows the limit of the pod, which need not be in the spec.
+func TestOutOfMemory(t *testing.T) {
+	t.Parallel()
 	killed := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "OOMKilled", ExitCode: 137}}
-	got := describeLastExit(corev1.ContainerStatus{LastTerminationState: killed}, "demo-0")
-	if !strings.Contains(got, "raft log") || !strings.HasSuffix(got, "limits.memory") {
-		t.Errorf("got %q", got)
+	looping := corev1.ContainerStatus{State: waitingContainer("", "CrashLoopBackOff").State, LastTerminationState: killed}
+	for _, tc := range []struct {
+		podTemplate, podLimit string
+		status                corev1.ContainerStatus
+		want                  string
+	}{
+		{"", "300Mi", looping, `{"limits":{"memory":"600Mi"},"requests":{"memory":"256Mi","cpu":"100m"}}`},
+		{"", "0", corev1.ContainerStatus{State: killed}, `{"requests":{"memory":"512Mi","cpu":"100m"}}`},
+		{"resources: {limits: {memory: 6Mi}}", "6Mi", exitedContainer("", 128, "init was OOM-killed (memory limit too low?)"), `{"limits":{"memory":"256Mi"}}}`},
+		{"resources: {limits: {memory: 8Gi}}", "1Gi", looping, `{"limits":{"memory":"8Gi"}}}`},
+		{"", "1Gi", corev1.ContainerStatus{State: runningContainer("").State, LastTerminationState: killed}, ""}, // A voter may run in it.
+	} {
+		tc.status.Name = resource.ContainerName
+		limits := corev1.ResourceRequirements{Limits: corev1.ResourceList{"memory": quantity.MustParse(tc.podLimit)}}
+		pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: resource.ContainerName, Resources: limits}}}}
+		pod.Status.ContainerStatuses = containerStatuses{tc.status}
+		got := diagnoseMemberContainer(withPodTemplate(t, tc.podTemplate), pod)
+		if (got == nil) != (tc.want == "") || got != nil && !strings.Contains(got.Advice[0].Command, tc.want) {
+			t.Errorf("%q with a limit of %s: got %+v, want %s", tc.podTemplate, tc.podLimit, got, tc.want)
+		}
+	}
+}
+
+func TestResizeAdvice(t *testing.T) {
+	t.Parallel()
+	c := withPodTemplate(t, "resources: {requests: {cpu: 2}, limits: {memory: 16Mi}}")
+	for want, condition := range map[string]corev1.PodCondition{
+		advice.LowerMemberRequests.Name: {Type: corev1.PodResizePending, Message: "Node didn't have enough resource: cpu"},
+		advice.RaiseMemberMemory.Name: {
+			Type: corev1.PodResizeInProgress, Reason: corev1.PodReasonError, Message: "attempting to set container memory limit (16777216) below current usage",
+		},
+	} {
+		if got := adviseOnResize(c, &corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{condition}}}); len(got) == 0 || got[0].Name != want {
+			t.Errorf("got %v, want %s", got, want)
+		}
 	}
 }

@@ -11,6 +11,9 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
+	"github.com/quorate/quorate/internal/operator/observe/classify"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -20,7 +23,7 @@ const mountGracePeriod = 2 * time.Minute
 
 // diagnosePodSetup returns why the kubelet cannot set up a pod's volumes or network, or nil. This can happen at the
 // first start or after a node restart.
-func (o *Observer) diagnosePodSetup(ctx context.Context, pod *corev1.Pod) (*state.Problem, error) {
+func (o *Observer) diagnosePodSetup(ctx context.Context, c *v1alpha1.EtcdCluster, pod *corev1.Pod) (*state.Problem, error) {
 	since, match := pod.CreationTimestamp.Time, isSetupFailure
 	if hasMemberStarted(pod) {
 		i := slices.IndexFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
@@ -35,17 +38,20 @@ func (o *Observer) diagnosePodSetup(ctx context.Context, pod *corev1.Pod) (*stat
 	if o.Now().Sub(since) < diagnosisDelay {
 		return nil, nil
 	}
-	message, err := o.findLastEventMessage(ctx, pod, "Pod", match)
-	if err != nil || message == "" {
+	cause, err := o.findLastEventMessage(ctx, pod, "Pod", match)
+	if err != nil || cause == "" {
 		return nil, err
 	}
-	if strings.Contains(message, "secret") {
+	if classify.IsOutOfMemory(cause) {
+		return describeOutOfMemory(c, pod, reason.MountFailed), nil
+	}
+	if strings.Contains(cause, "secret") {
 		// A Secret of the pod's cluster may have been deleted since it was cached.
 		cluster := metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Labels[v1alpha1.LabelCluster]}
 		o.Secrets.ForgetAll(SecretsOf(&v1alpha1.EtcdCluster{ObjectMeta: cluster}))
 	}
 	return &state.Problem{
-		Reason: reason.MountFailed, Message: "its pod cannot start: " + strings.TrimSuffix(message, ".") + ". If this lasts, fix what it names",
+		Reason: reason.MountFailed, Message: "its pod cannot start: " + message.Clause(cause), Advice: []advice.Advice{advice.InspectPod.With("pod", pod.Name)},
 		Transient: o.Now().Sub(since) < mountGracePeriod,
 	}, nil
 }

@@ -41,9 +41,9 @@ func (o *Observer) observeValidation(ctx context.Context, c *v1alpha1.EtcdCluste
 		case !metav1.IsControlledBy(pod, c):
 			continue
 		case pod.Name == resource.ValidatorName(res.NewImageStatefulSet):
-			isNeeded = o.observeImageValidator(pod, &obs.Image)
+			isNeeded = o.observeImageValidator(c, pod, &obs.Image)
 		case pod.Name == resource.ValidatorName(res.NextStatefulSet) && pod.DeletionTimestamp == nil:
-			isNeeded = o.observeSpecValidator(pod, &obs.Template)
+			isNeeded = o.observeSpecValidator(c, pod, &obs.Template)
 		}
 		if !isNeeded && pod.DeletionTimestamp == nil {
 			obs.Objects = append(obs.Objects, state.Object{Kind: "Pod", Name: pod.Name, State: state.ObjectUnneeded})
@@ -57,19 +57,19 @@ func (o *Observer) observeValidation(ctx context.Context, c *v1alpha1.EtcdCluste
 }
 
 // observeSpecValidator stores the result of a pod in template. It returns false if the pod must be replaced.
-func (o *Observer) observeSpecValidator(pod *corev1.Pod, template *state.Template) (isNeeded bool) {
+func (o *Observer) observeSpecValidator(c *v1alpha1.EtcdCluster, pod *corev1.Pod, template *state.Template) (isNeeded bool) {
 	template.Validation, template.ValidationError = readValidationResult(pod)
 	if _, failed := podstatus.Blocker(pod, resource.ContainerName); failed && o.Now().Sub(pod.CreationTimestamp.Time) < blockedValidationRetryDelay {
 		template.Validation = state.ValidationRunning
 	}
 	if template.Validation == state.ValidationRunning {
-		template.ValidationProblem = o.diagnoseValidator(pod)
+		template.ValidationProblem = o.diagnoseValidator(c, pod)
 	}
 	return template.Validation != ""
 }
 
-func (o *Observer) diagnoseValidator(pod *corev1.Pod) *state.Problem {
-	return cmp.Or(findSchedulingProblem(pod), diagnoseMemberContainer(pod), diagnoseSidecars(pod, o.Now()))
+func (o *Observer) diagnoseValidator(c *v1alpha1.EtcdCluster, pod *corev1.Pod) *state.Problem {
+	return cmp.Or(findSchedulingProblem(c, pod), diagnoseMemberContainer(c, pod), diagnoseSidecars(pod, o.Now()))
 }
 
 // readValidationResult returns the state and failure message of a validation pod. The state is empty if the pod ended

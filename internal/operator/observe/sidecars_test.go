@@ -92,7 +92,7 @@ func TestSidecarOfMember(t *testing.T) {
 		{ContainerStatuses: containerStatuses{waitingContainer("proxy", "CrashLoopBackOff"), runningContainer(resource.ContainerName)}},
 		{InitContainerStatuses: containerStatuses{runningContainer("proxy")}},
 	} {
-		problem, err := newTestObserver(nil, newJobNode(corev1.ConditionTrue)).diagnosePod(t.Context(), pod)
+		problem, err := newTestObserver(nil, newJobNode(corev1.ConditionTrue)).diagnosePod(t.Context(), newCluster(), pod)
 		if err != nil || problem == nil || problem.Reason != reason.SidecarFailed || !strings.Contains(problem.Message, `"proxy"`) {
 			t.Errorf("%+v, %v", problem, err)
 		}

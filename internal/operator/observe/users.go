@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -20,7 +21,8 @@ func (res *Result) observeAuth(c *v1alpha1.EtcdCluster) {
 		auth.ClusterID, auth.SecretsOutdated = parseClusterID(record.ClusterID), status.Enabled && record.CAHash != pki.UserCAHash(res.Secrets)
 	}
 	if ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionAuthReady); ready != nil && ready.ObservedGeneration == c.Generation {
-		auth.Pending, auth.Reason, auth.Message = ready.Status != metav1.ConditionTrue, reason.Reason(ready.Reason), ready.Message
+		m := diagnosis.Read(c.Status.Conditions, c.Status.Diagnoses, ready.Type)
+		auth.Pending, auth.Reason, auth.Message, auth.Advice = ready.Status != metav1.ConditionTrue, reason.Reason(ready.Reason), m.Explanation(), m.Advice
 	}
 	res.Observation.Auth = auth
 }

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -31,7 +32,7 @@ func reportSteady(c *state.Cluster) decision.Decision {
 		Outcome: decision.OutcomeSteady,
 		Rule:    "reportSteady",
 		Reason:  reason.Steady,
-		Message: message + c.SizeWarning + lifecycle.SkippedRestoreNote(c) + lifecycle.UnusedPVCsNote(c) +
+		Message: message + strings.TrimSuffix(" "+c.SizeWarning.String(), " ") + lifecycle.SkippedRestoreNote(c) + lifecycle.UnusedPVCsNote(c) +
 			objects.LargerVolumesNote(c) + certificates.WALCertificateNote(c),
 	}
 }

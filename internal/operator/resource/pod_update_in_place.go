@@ -150,7 +150,7 @@ func describePendingResize(pod *corev1.Pod) (message string, infeasible bool) {
 			return fmt.Sprintf("its node does not give it spec.podTemplate.resources (%s): %s", c.Reason, c.Message), c.Reason == corev1.PodReasonInfeasible
 		case corev1.PodResizeInProgress:
 			if c.Reason == corev1.PodReasonError {
-				return fmt.Sprintf("its node cannot change its resources: %s. Correct spec.podTemplate.resources, or revert the change", c.Message), false
+				return "its node cannot change its resources: " + c.Message, false
 			}
 			return "its resources are changing in place", false
 		}

@@ -128,7 +128,7 @@ func TestResizeFails(t *testing.T) {
 	p.Pods[0].Status.Conditions = []corev1.PodCondition{{
 		Type: corev1.PodResizeInProgress, Status: corev1.ConditionTrue, Reason: corev1.PodReasonError, Message: "below current usage",
 	}}
-	if d := renderer.Render(c, p).Pods[0]; !strings.Contains(d.PendingResize, "below current usage. Correct spec.podTemplate.resources") {
+	if d := renderer.Render(c, p).Pods[0]; !strings.Contains(d.PendingResize, "below current usage") {
 		t.Errorf("failed: %+v", d)
 	}
 	c.Spec.PodTemplate.Resources.Requests = resourceList("cpu", "1", "memory", "1Gi")

@@ -37,7 +37,7 @@ func TestSecurityInputs(t *testing.T) {
 func TestDescribeOversizedSettings(t *testing.T) {
 	for sizes, want := range map[[2]string]int{{"8Gi", "10Mi"}: 0, {"9Gi", "10Mi"}: 1, {"9Gi", "11Mi"}: 2} {
 		c := v1alpha1.EtcdConfiguration{QuotaBackend: new(resource.MustParse(sizes[0])), MaxRequestBytes: new(resource.MustParse(sizes[1]))}
-		if got := DescribeOversizedSettings(c); strings.Count(got, "Warning") != want {
+		if got := DescribeOversizedSettings(c).String(); strings.Count(got, "Warning") != want {
 			t.Errorf("%s: got %q, want %d warnings", sizes, got, want)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcdsettings"
+	"github.com/quorate/quorate/internal/lib/message"
 )
 
 const (
@@ -51,15 +52,15 @@ func QuotaBackendBytes(spec v1alpha1.EtcdClusterSpec) int64 {
 	return etcdsettings.DefaultQuotaBytes(spec.Storage.Size.Value())
 }
 
-// DescribeOversizedSettings warns of sizes beyond etcd's advice. Each sentence starts with a space.
-func DescribeOversizedSettings(c v1alpha1.EtcdConfiguration) (warning string) {
+// DescribeOversizedSettings warns of sizes beyond etcd's advice.
+func DescribeOversizedSettings(c v1alpha1.EtcdConfiguration) (m message.Message) {
 	if q := c.QuotaBackend; q != nil && q.Value() > etcdsettings.AdvisedQuotaBytes {
-		warning += " Warning: spec.etcd.quotaBackend is above the 8Gi that etcd advises. A larger database slows restarts, replacements and restores."
+		m = m.Note("Warning: spec.etcd.quotaBackend is above the 8Gi that etcd advises. A larger database slows restarts, replacements and restores.")
 	}
 	if q := c.MaxRequestBytes; q != nil && q.Value() > etcdsettings.AdvisedRequestBytes {
-		warning += " Warning: spec.etcd.maxRequestBytes is above the 10Mi that etcd advises. A larger request delays all others, and can cause an election."
+		m = m.Note("Warning: spec.etcd.maxRequestBytes is above the 10Mi that etcd advises. A larger request delays all others, and can cause an election.")
 	}
-	return warning
+	return m
 }
 
 func compactionMode(mode v1alpha1.CompactionMode) v1alpha1.CompactionMode {

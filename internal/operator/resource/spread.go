@@ -104,17 +104,24 @@ func withDefaultSelector(cluster *v1alpha1.EtcdCluster, constraints []corev1.Top
 // IsNodeEligible reports whether a node can run members of the cluster, based on its name, labels and taints.
 // Transient taints are ignored.
 func IsNodeEligible(cluster *v1alpha1.EtcdCluster, node *corev1.Node) bool {
-	userTemplate := cluster.Spec.PodTemplate
-	if matches, err := nodeaffinity.NewRequiredNodeAffinity(userTemplate.NodeSelector, userTemplate.Affinity).Match(node); err != nil || !matches {
-		return false
-	}
+	return SelectsNode(cluster, node) && FindUntoleratedTaint(cluster, node) == ""
+}
+
+// SelectsNode reports whether a node matches the node selector and the node affinity of the members.
+func SelectsNode(cluster *v1alpha1.EtcdCluster, node *corev1.Node) bool {
+	matches, err := nodeaffinity.NewRequiredNodeAffinity(cluster.Spec.PodTemplate.NodeSelector, cluster.Spec.PodTemplate.Affinity).Match(node)
+	return err == nil && matches
+}
+
+// FindUntoleratedTaint returns the key of a taint that keeps members off a node and is not transient, or "".
+func FindUntoleratedTaint(cluster *v1alpha1.EtcdCluster, node *corev1.Node) string {
 	for _, taint := range node.Spec.Taints {
 		blocksScheduling := taint.Effect != corev1.TaintEffectPreferNoSchedule && !slices.Contains(transientTaints, taint.Key)
-		if blocksScheduling && !isTolerated(userTemplate.Tolerations, taint) {
-			return false
+		if blocksScheduling && !isTolerated(cluster.Spec.PodTemplate.Tolerations, taint) {
+			return taint.Key
 		}
 	}
-	return true
+	return ""
 }
 
 // transientTaints are the taints that Kubernetes itself sets on nodes temporarily.

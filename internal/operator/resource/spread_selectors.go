@@ -1,6 +1,7 @@
 package resource
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,7 +13,9 @@ import (
 	"k8s.io/apimachinery/pkg/selection"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/podsettings"
 )
@@ -39,44 +42,41 @@ func IgnoresNodeSharing(c *v1alpha1.EtcdCluster) bool {
 }
 
 // DescribeIneffectiveSelectors returns a message about the selectors in spec.podTemplate that should keep members apart
-// but match none, or "" if there are none.
-func DescribeIneffectiveSelectors(c *v1alpha1.EtcdCluster) string {
+// but match none. It is empty if there are none.
+func DescribeIneffectiveSelectors(c *v1alpha1.EtcdCluster) (m message.Message) {
 	if DrillScheduleName(c) != "" {
-		return "" // A drill inherits the selectors of its source, but not the labels.
+		return m // A drill inherits the selectors of its source, but not the labels.
 	}
-	const maxListed, maxSelectorLength = 3, 120 // The message must fit into an Event.
+	const maxListed, maxSelectorLength = 3, 120
 	var found []string
-	add := func(field string, selector *metav1.LabelSelector) {
-		if len(found) < maxListed {
+	toPath := strings.NewReplacer(".", "/", "[", "/", "]", "")
+	add := func(selector *metav1.LabelSelector, fieldFormat string, index int) {
+		if field := fmt.Sprintf(fieldFormat, index); len(found) < maxListed {
 			found = append(found, fmt.Sprintf("spec.podTemplate.%s (%s)", field, bounds.Truncate(metav1.FormatLabelSelector(selector), maxSelectorLength)))
+			m = m.Advise(advice.SelectMembers.With("field", field, "path", toPath.Replace(field)))
 		}
 	}
 	for i, constraint := range c.Spec.PodTemplate.TopologySpreadConstraints {
 		if missesMembers(c, constraint.LabelSelector) {
-			add(fmt.Sprintf("topologySpreadConstraints[%d]", i), constraint.LabelSelector)
+			add(constraint.LabelSelector, "topologySpreadConstraints[%d]", i)
 		}
 	}
-	for _, term := range antiAffinityTerms(c.Spec.PodTemplate.Affinity) {
+	antiAffinity := cmp.Or(cmp.Or(c.Spec.PodTemplate.Affinity, &corev1.Affinity{}).PodAntiAffinity, &corev1.PodAntiAffinity{})
+	for i, term := range antiAffinity.RequiredDuringSchedulingIgnoredDuringExecution {
 		if isIneffectiveAntiAffinity(c, term) {
-			add("affinity.podAntiAffinity", term.LabelSelector)
+			add(term.LabelSelector, "affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[%d]", i)
+		}
+	}
+	for i, weighted := range antiAffinity.PreferredDuringSchedulingIgnoredDuringExecution {
+		if term := weighted.PodAffinityTerm; isIneffectiveAntiAffinity(c, term) {
+			add(term.LabelSelector, "affinity.podAntiAffinity.preferredDuringSchedulingIgnoredDuringExecution[%d].podAffinityTerm", i)
 		}
 	}
 	if len(found) == 0 {
-		return ""
+		return m
 	}
-	return fmt.Sprintf("The labelSelector in %s matches no member. It does not keep members apart, and does not replace the default spread. "+
-		"Set its matchLabels to {%s: %s, %s: %q}.", strings.Join(found, " and in "), labelComponent, componentMember, v1alpha1.LabelCluster, c.Name)
-}
-
-func antiAffinityTerms(a *corev1.Affinity) []corev1.PodAffinityTerm {
-	if a == nil || a.PodAntiAffinity == nil {
-		return nil
-	}
-	terms := slices.Clone(a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution)
-	for _, weighted := range a.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution {
-		terms = append(terms, weighted.PodAffinityTerm)
-	}
-	return terms
+	return m.Join(message.Newf("The labelSelector in %s matches no member. It does not keep members apart, and does not replace the default spread.",
+		strings.Join(found, " and in ")))
 }
 
 // isIneffectiveAntiAffinity reports whether a term matches no pod at all, or is evidently meant for the members and misses

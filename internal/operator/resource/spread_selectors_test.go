@@ -50,7 +50,7 @@ func TestSpreadSelectsNothing(t *testing.T) {
 		defaults := buildSpreadConstraints(in)
 		c.Spec.PodTemplate.TopologySpreadConstraints = append(c.Spec.PodTemplate.TopologySpreadConstraints, parseFields[corev1.TopologySpreadConstraint](t, fields))
 		spec := c.Spec.DeepCopy()
-		got, message := buildSpreadConstraints(in), DescribeIneffectiveSelectors(c)
+		got, message := buildSpreadConstraints(in), DescribeIneffectiveSelectors(c).Explanation()
 		selected := strings.Join(append([]string{metav1.FormatLabelSelector(got[0].LabelSelector)}, got[0].MatchLabelKeys...), " ")
 		switch {
 		case !reflect.DeepEqual(*spec, c.Spec):
@@ -94,7 +94,7 @@ func TestAntiAffinitySelectsNothing(t *testing.T) {
 			{PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{Weight: 1, PodAffinityTerm: term}}},
 		} {
 			c.Spec.PodTemplate.Affinity = &corev1.Affinity{PodAntiAffinity: &terms}
-			if message := DescribeIneffectiveSelectors(c); strings.Contains(message, "podAntiAffinity") != tc.reported {
+			if message := DescribeIneffectiveSelectors(c).Explanation(); strings.Contains(message, "podAntiAffinity") != tc.reported {
 				t.Errorf("%s: the message is %q, want one: %t", tc.fields, message, tc.reported)
 			}
 		}
@@ -109,7 +109,7 @@ func TestDrillReportsNoSelector(t *testing.T) {
 	source.Spec.PodTemplate.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{constraint}
 	schedule := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Name: "daily"}}
 	schedule.Spec.Drill = &v1alpha1.BackupDrill{}
-	if message := DescribeIneffectiveSelectors(DrillCluster(schedule, source, "drill", "backup", "system/a")); message != "" {
+	if message := DescribeIneffectiveSelectors(DrillCluster(schedule, source, "drill", "backup", "system/a")).Explanation(); message != "" {
 		t.Error(message)
 	}
 }

@@ -71,7 +71,7 @@ func ForCluster(v View, previous []metav1.Condition, now metav1.Time) v1alpha1.E
 	s.HealthyVoters, s.Voters = int32(healthy), int32(voters)
 	s.Quorum = formatQuorum(v)
 	s.Conditions = buildConditions(v, previous, now)
-	v.setWarning(&s.Conditions, v1alpha1.ConditionSettingIneffective, reason.SelectorMatchesNoMember, v.Desired.IneffectiveSelectors, now)
+	v.setWarning(&s.Conditions, v1alpha1.ConditionSettingIneffective, reason.SelectorMatchesNoMember, v.Desired.IneffectiveSelectors.String(), now)
 	v.setWarning(&s.Conditions, v1alpha1.ConditionOldNamesBroken, reason.OldNamesBroken, v.OldNamesProblem, now)
 	if !meta.IsStatusConditionFalse(s.Conditions, v1alpha1.ConditionQuorumAvailable) { // A leader takes a moment to notice that it has lost its quorum.
 		s.Leader = findLeaderName(&v.Observation)

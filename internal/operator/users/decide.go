@@ -1,32 +1,38 @@
 package users
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/message"
 )
 
 // Outcome is the state of an EtcdUser, or of the authentication of a cluster. The zero value means that it is not known yet.
 type Outcome struct {
 	Reason  reason.Reason
-	Message string
+	Message message.Message
 	// Ready is true if the state matches the spec. Stalled is true if a person has to act.
 	Ready, Stalled bool
 }
 
-func ready(r reason.Reason, message string) Outcome {
-	return Outcome{Reason: r, Message: message, Ready: true}
+func (o Outcome) advise(a ...advice.Advice) Outcome {
+	o.Message = o.Message.Advise(a...)
+	return o
+}
+
+func ready(r reason.Reason, cause string) Outcome {
+	return Outcome{Reason: r, Message: message.New(cause), Ready: true}
 }
 
 func waiting(r reason.Reason, format string, args ...any) Outcome {
-	return Outcome{Reason: r, Message: fmt.Sprintf(format, args...)}
+	return Outcome{Reason: r, Message: message.Newf(format, args...)}
 }
 
 func stalled(r reason.Reason, format string, args ...any) Outcome {
-	return Outcome{Reason: r, Message: fmt.Sprintf(format, args...), Stalled: true}
+	return Outcome{Reason: r, Message: message.Newf(format, args...), Stalled: true}
 }
 
 // CheckCluster returns a result if the users of a cluster must not be changed now, and nil otherwise. c is nil if the
@@ -34,15 +40,15 @@ func stalled(r reason.Reason, format string, args ...any) Outcome {
 func CheckCluster(name string, c *v1alpha1.EtcdCluster) *Result {
 	switch {
 	case c == nil:
-		return resultForAll(waiting(reason.ClusterNotFound, "There is no EtcdCluster %q in this namespace. Create it, or apply an EtcdUser for another one.", name))
+		return resultForAll(waiting(reason.ClusterNotFound, "There is no EtcdCluster %q in this namespace.", name).advise(advice.CreateClusterOfUser))
 	case c.DeletionTimestamp != nil:
 		return resultForAll(waiting(reason.ClusterUnavailable, "EtcdCluster %q is being deleted.", name))
 	case !c.Spec.Auth.IsManaged() && (!c.Status.Record.UsersManaged || !IsActive(c)):
 		return resultForAll(authDisabled(name))
 	case c.Spec.Paused:
-		return temporaryResult(waiting(reason.Paused, "EtcdCluster %q is paused, so Quorate changes no user. Set its spec.paused to false.", name))
+		return temporaryResult(waiting(reason.Paused, "EtcdCluster %q is paused, so Quorate changes no user.", name).advise(advice.Resume))
 	case c.Spec.Hibernated:
-		return resultForAll(waiting(reason.Hibernated, "EtcdCluster %q is hibernated. Set its spec.hibernated to false.", name))
+		return resultForAll(waiting(reason.Hibernated, "EtcdCluster %q is hibernated.", name).advise(advice.Wake))
 	case c.Status.ClusterID == "":
 		return resultForAll(waiting(reason.ClusterUnavailable, "Waiting for EtcdCluster %q to form.", name))
 	default:
@@ -57,7 +63,7 @@ func IsActive(c *v1alpha1.EtcdCluster) bool {
 
 func authDisabled(cluster string) Outcome {
 	return waiting(reason.AuthDisabled,
-		"EtcdCluster %q does not enable authentication, so Quorate manages neither this user nor its Secret. Set spec.auth.mode to Enabled.", cluster)
+		"EtcdCluster %q does not enable authentication, so Quorate manages neither this user nor its Secret.", cluster).advise(advice.EnableAuthentication)
 }
 
 // clusterSpec is the desired state of everything except the individual users.
@@ -84,10 +90,10 @@ func decideEnabled(spec clusterSpec, isOn bool) (bool, Outcome) {
 			"Authentication is off. Every client certificate has full access, also that of a deleted EtcdUser until the CAs are rotated.")
 	case !isOn && spec.operator != etcd.Root:
 		return false, stalled(reason.OperatorNotRoot, "Authentication stays off, because it would lock Quorate out: the certificate in "+
-			"spec.tls.secretRefs.client has the common name %.64q. Reissue it with the common name root.", spec.operator)
+			"spec.tls.secretRefs.client has the common name %.64q.", spec.operator).advise(advice.IssueRootCertificate)
 	case !spec.enabled:
-		return true, stalled(reason.UsersExist, "Authentication stays on while the cluster has EtcdUsers. Delete them, or set spec.auth.mode to Enabled. "+
-			"Once it is off, their old certificates work again, with full access, until the CAs are rotated.")
+		return true, stalled(reason.UsersExist, "Authentication stays on while the cluster has EtcdUsers. "+
+			"Once it is off, their old certificates work again, with full access, until the CAs are rotated.").advise(advice.EnableAuthentication)
 	default:
 		return true, ready(reason.AuthEnabled, "Authentication is on.")
 	}

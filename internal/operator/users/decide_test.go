@@ -12,11 +12,12 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan/list"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/test/cure"
 )
 
 func newUser(name string) *v1alpha1.EtcdUser {
@@ -215,16 +216,16 @@ func TestFailureGrace(t *testing.T) {
 // TestOwnCertificatesAdvice follows the advice for a cluster with spec.tls.secretRefs.
 func TestOwnCertificatesAdvice(t *testing.T) {
 	_, outcome := decideEnabled(clusterSpec{enabled: true, operator: "admin"}, false)
-	cure := advice.Follow(t, "user/OperatorNotRoot", "with the common name root").Reached(outcome.Reason, outcome.Message)
+	reissue := cure.Follow(t, advice.IssueRootCertificate).Reached(outcome.Message)
 	_, outcome = decideEnabled(clusterSpec{enabled: true, operator: "root"}, false)
-	cure.Cured(outcome.Reason)
+	reissue.Cured(outcome.Reason)
 
 	c, u := &v1alpha1.EtcdCluster{}, newUser("app")
 	c.Spec.TLS.SecretRefs = &v1alpha1.SecretReferences{}
 	ca := pki.Content{pki.KeyBundle: []byte("bundle")}
 	_, outcome = planSecret(c, u, nil, ca, "random", time.Now())
-	cure = advice.Follow(t, "user/NoClientCA", "Recreate the EtcdUser with credentials: Password").Reached(outcome.Reason, outcome.Message)
+	recreate := cure.Follow(t, advice.UsePasswordCredentials).Reached(outcome.Message)
 	u.Spec.Credentials = v1alpha1.CredentialsPassword
 	_, outcome = planSecret(c, u, nil, ca, "random", time.Now())
-	cure.Cured(cmp.Or(outcome.Reason, reason.UserReady))
+	recreate.Cured(cmp.Or(outcome.Reason, reason.UserReady))
 }

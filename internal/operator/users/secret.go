@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -38,8 +39,8 @@ func planSecret(
 	case live != nil && metav1.IsControlledBy(live, u):
 		secret = live.DeepCopy()
 	case live != nil && !isLeftover(live, u):
-		return nil, stalled(reason.NameTaken,
-			"Secret %q exists and does not belong to this EtcdUser. Delete it if it is not needed, or give the EtcdUser another name.", live.Name)
+		return nil, stalled(reason.NameTaken, "Secret %q exists and does not belong to this EtcdUser.", live.Name).
+			advise(advice.FreeUserSecretName.With("secret", live.Name))
 	}
 	metadata, refusal := admitMetadata(c, u)
 	resource.SetMetadata(secret, podsettings.MergeMetadata(metadata, c.Spec.CommonMetadata))
@@ -55,7 +56,7 @@ func planSecret(
 	switch {
 	case c.Spec.TLS.SecretRefs != nil && commonName != "":
 		return nil, stalled(reason.NoClientCA,
-			"EtcdCluster %q uses spec.tls.secretRefs, so Quorate cannot issue a certificate. Recreate the EtcdUser with credentials: Password.", c.Name)
+			"EtcdCluster %q uses spec.tls.secretRefs, so Quorate cannot issue a certificate.", c.Name).advise(advice.UsePasswordCredentials)
 	case c.Spec.TLS.SecretRefs != nil:
 		return secret, refusal
 	}
@@ -65,7 +66,7 @@ func planSecret(
 	}
 	certificate, err := plan.IssueForUser(commonName, data, ca, now)
 	if err != nil {
-		return nil, stalled(reason.NoClientCA, "The certificate cannot be issued: %v. See the conditions of EtcdCluster %q.", err, c.Name)
+		return nil, stalled(reason.NoClientCA, "The certificate cannot be issued: %v.", err).advise(advice.ShowStatus)
 	}
 	maps.Copy(data, certificate)
 	return secret, refusal

@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
@@ -27,9 +28,10 @@ func admitMetadata(c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser) (v1alpha1.Meta
 	if len(refused) == 0 {
 		return admitted, Outcome{}
 	}
-	return admitted, stalled(reason.SecretMetadataNotAllowed, "EtcdCluster %q does not allow these keys of spec.secretMetadata: %s. "+
-		"Secret %q works without them. Remove them, or add them to spec.auth.userSecrets.allowedMetadataKeys of the EtcdCluster.",
-		c.Name, bounds.SanitizeText(strings.Join(slices.Sorted(maps.Keys(refused)), ", ")), u.SecretName())
+	keys := slices.Sorted(maps.Keys(refused))
+	allowed := slices.Concat(c.Spec.Auth.UserSecrets.AllowedMetadataKeys, keys) // The patch replaces the list.
+	return admitted, stalled(reason.SecretMetadataNotAllowed, "EtcdCluster %q does not allow these keys of spec.secretMetadata: %s. Secret %q works without them.",
+		c.Name, bounds.SanitizeText(strings.Join(keys, ", ")), u.SecretName()).advise(advice.AllowSecretMetadata.With("keys", strings.Join(allowed, ", ")))
 }
 
 // withoutNewMetadata returns a copy of a user whose spec.secretMetadata adds and changes nothing in the Secret, which may be nil.

@@ -2,6 +2,7 @@ package users
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -9,12 +10,15 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 )
 
 // ClusterStatus is the part of an EtcdCluster's status that describes authentication.
 type ClusterStatus struct {
 	Auth       *v1alpha1.AuthStatus `json:"auth,omitempty"`
 	Conditions []metav1.Condition   `json:"conditions,omitempty"`
+	Diagnoses  []v1alpha1.Diagnosis `json:"diagnoses,omitempty"`
 	// Record has only the fields that the writer owns.
 	Record v1alpha1.ClusterRecord `json:"record,omitzero"`
 }
@@ -25,12 +29,14 @@ func ClusterStatusOf(c *v1alpha1.EtcdCluster) ClusterStatus {
 	if condition := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionAuthReady); condition != nil {
 		status.Conditions = []metav1.Condition{*condition}
 	}
+	status.Diagnoses = slices.DeleteFunc(slices.Clone(c.Status.Diagnoses), func(d v1alpha1.Diagnosis) bool { return d.Condition != v1alpha1.ConditionAuthReady })
 	return status
 }
 
 // ForCluster returns the status that a cluster should have.
 func (r *Result) ForCluster(c *v1alpha1.EtcdCluster, now metav1.Time) ClusterStatus {
 	status := ClusterStatusOf(c)
+	printer := diagnosis.NewPrinter(c.Namespace, c.Name, status.Diagnoses)
 	if !c.Spec.Auth.IsManaged() {
 		// The cluster's other conditions already report that it is unavailable.
 		if failed := r.Cluster.Reason == reason.AuthRequestFailed || r.Cluster.Reason == reason.TooManyUsers; !failed || r.Temporary {
@@ -42,8 +48,9 @@ func (r *Result) ForCluster(c *v1alpha1.EtcdCluster, now metav1.Time) ClusterSta
 		status.Auth, status.Record.Auth = r.Status, r.Record
 	}
 	if r.Cluster.Reason != "" && (!r.Temporary || !isReady(status.Conditions, v1alpha1.ConditionAuthReady, c.Generation)) {
-		meta.SetStatusCondition(&status.Conditions, r.Cluster.toCondition(v1alpha1.ConditionAuthReady, r.Cluster.Ready, c.Generation, now))
+		meta.SetStatusCondition(&status.Conditions, r.Cluster.toCondition(printer, v1alpha1.ConditionAuthReady, r.Cluster.Ready, c.Generation, now))
 	}
+	status.Diagnoses = printer.Diagnoses(status.Conditions)
 	return status
 }
 
@@ -58,28 +65,30 @@ func (r *Result) ForUser(u *v1alpha1.EtcdUser, now metav1.Time) v1alpha1.EtcdUse
 		return status
 	}
 	status.ObservedGeneration = u.Generation
+	printer := diagnosis.NewPrinter(u.Namespace, u.Spec.ClusterName, nil)
 	if outcome.Ready {
 		status.Username, status.SecretName = u.Username(), u.SecretName()
 	}
-	meta.SetStatusCondition(&status.Conditions, outcome.toCondition(v1alpha1.ConditionReady, outcome.Ready, u.Generation, now))
+	meta.SetStatusCondition(&status.Conditions, outcome.toCondition(printer, v1alpha1.ConditionReady, outcome.Ready, u.Generation, now))
 	if outcome.Stalled {
-		meta.SetStatusCondition(&status.Conditions, outcome.toCondition(v1alpha1.ConditionStalled, true, u.Generation, now))
+		meta.SetStatusCondition(&status.Conditions, outcome.toCondition(printer, v1alpha1.ConditionStalled, true, u.Generation, now))
 	} else {
 		meta.RemoveStatusCondition(&status.Conditions, v1alpha1.ConditionStalled)
 	}
+	status.Diagnoses = printer.Diagnoses(status.Conditions)
 	return status
 }
 
 // describeReadyUser repeats the warning of config/crd/policy/warn_wildcards.yaml, which users of GitOps do not see.
-func describeReadyUser(u *v1alpha1.EtcdUser) string {
-	message := fmt.Sprintf("The credentials are in Secret %q.", u.SecretName())
-	for _, permission := range u.Spec.Permissions {
-		if strings.Contains(permission.Prefix, "*") {
-			return message + fmt.Sprintf(" Warning: * is no wildcard: the prefix %q matches only keys with a literal *. "+
-				"End the prefix before the *, or for all keys set spec.admin instead.", permission.Prefix)
+func describeReadyUser(u *v1alpha1.EtcdUser) Outcome {
+	outcome := ready(reason.UserReady, fmt.Sprintf("The credentials are in Secret %q.", u.SecretName()))
+	for i, permission := range u.Spec.Permissions {
+		if prefix, _, hasWildcard := strings.Cut(permission.Prefix, "*"); hasWildcard {
+			outcome.Message = outcome.Message.Note(fmt.Sprintf("Warning: * is no wildcard: the prefix %q matches only keys with a literal *.", permission.Prefix))
+			return outcome.advise(advice.RemoveWildcard.With("user", u.Name, "index", i, "prefix", prefix))
 		}
 	}
-	return message
+	return outcome
 }
 
 func isReady(conditions []metav1.Condition, conditionType string, generation int64) bool {
@@ -87,12 +96,13 @@ func isReady(conditions []metav1.Condition, conditionType string, generation int
 	return c != nil && c.Status == metav1.ConditionTrue && c.ObservedGeneration == generation
 }
 
-func (o Outcome) toCondition(conditionType string, isTrue bool, generation int64, now metav1.Time) metav1.Condition {
+func (o Outcome) toCondition(printer *diagnosis.Printer, conditionType string, isTrue bool, generation int64, now metav1.Time) metav1.Condition {
 	status := metav1.ConditionFalse
 	if isTrue {
 		status = metav1.ConditionTrue
 	}
 	return metav1.Condition{
-		Type: conditionType, Status: status, Reason: string(o.Reason), Message: o.Message, ObservedGeneration: generation, LastTransitionTime: now,
+		Type: conditionType, Status: status, Reason: string(o.Reason), Message: printer.Print(o.Message),
+		ObservedGeneration: generation, LastTransitionTime: now,
 	}
 }

@@ -6,15 +6,18 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/observe"
 )
@@ -190,7 +193,7 @@ func (p *pass) run(ctx context.Context, users []*v1alpha1.EtcdUser) error {
 			p.result.RequeueAfter = nextPassDelay
 			return nil
 		}
-		p.result.Cluster = outcome
+		p.result.Cluster = outcome.advise(adviseDeletion(users).If(outcome.Reason == reason.UsersExist))
 		p.reportVerified(admitted)
 		p.memory.rootScan.addToResult(&p.result)
 	case outcome.Stalled:
@@ -200,6 +203,15 @@ func (p *pass) run(ctx context.Context, users []*v1alpha1.EtcdUser) error {
 		p.reportVerified(nil)
 	}
 	return nil
+}
+
+func adviseDeletion(users []*v1alpha1.EtcdUser) advice.Advice {
+	var names []string
+	for _, u := range users {
+		names = append(names, u.Name)
+	}
+	slices.Sort(names)
+	return advice.DeleteEtcdUsers.With("users", strings.Join(names, ", "))
 }
 
 // admitUsers returns at most v1alpha1.MaxUsers users, and rejects the others. A new EtcdUser never displaces one that was ready.
@@ -216,7 +228,7 @@ func (p *pass) admitUsers(users []*v1alpha1.EtcdUser) (admitted []trackedUser) {
 	for _, u := range users {
 		if len(admitted) == v1alpha1.MaxUsers {
 			p.result.Users[u.Name] = stalled(reason.TooManyUsers,
-				"EtcdCluster %q already has %d EtcdUsers. Delete one of them, or use another cluster.", p.cluster.Name, v1alpha1.MaxUsers)
+				"EtcdCluster %q already has the maximum of %d EtcdUsers.", p.cluster.Name, v1alpha1.MaxUsers).advise(advice.DeleteEtcdUsers)
 			continue
 		}
 		m := cmp.Or(p.memory.users[u.Username()], &userMemory{})
@@ -243,7 +255,9 @@ func (p *pass) syncUsers(ctx context.Context, users []trackedUser) error {
 		if err := p.syncAccount(ctx, u.EtcdUser, u.userMemory); err != nil {
 			return err
 		}
-		p.result.Users[u.Name] = cmp.Or(u.secret.problem, ready(reason.UserReady, describeReadyUser(u.EtcdUser)))
+		if p.result.Users[u.Name] = u.secret.problem; u.secret.problem.Reason == "" {
+			p.result.Users[u.Name] = describeReadyUser(u.EtcdUser)
+		}
 	}
 	return nil
 }
@@ -260,13 +274,14 @@ func (p *pass) reportVerified(users []trackedUser) {
 }
 
 func (p *pass) reportFailure(err error) {
-	outcome := waiting(reason.AuthRequestFailed, "The users cannot be reconciled: %s. Quorate tries again.", bounds.SanitizeText(observe.DescribeError(err)))
+	outcome := waiting(reason.AuthRequestFailed, "The users cannot be reconciled: %s. Quorate tries again.",
+		message.Clause(bounds.SanitizeText(observe.DescribeError(err))))
 	switch {
 	case errors.Is(err, errNoMember):
-		outcome = waiting(reason.ClusterUnavailable, "No member of EtcdCluster %q answers and has a leader. See its conditions.", p.cluster.Name)
+		outcome = waiting(reason.ClusterUnavailable, "No member of EtcdCluster %q answers and has a leader.", p.cluster.Name).advise(advice.ShowStatus)
 	case errors.Is(err, etcdclient.ErrListTooLong):
-		outcome = stalled(reason.TooManyUsers, "etcd's list of users or roles exceeds %d KiB or %d names, so Quorate changes no user. "+
-			"Remove unused ones with etcdctl user delete and etcdctl role delete.", bounds.MaxResponseBytes>>10, bounds.MaxValues)
+		outcome = stalled(reason.TooManyUsers, "etcd's list of users or roles exceeds %d KiB or %d names, so Quorate changes no user.",
+			bounds.MaxResponseBytes>>10, bounds.MaxValues).advise(advice.DeleteUnusedAccounts)
 	}
 	now := p.Observer.Now()
 	p.memory.failingSince = cmp.Or(p.memory.failingSince, now)

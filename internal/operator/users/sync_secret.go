@@ -14,7 +14,10 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/admission"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/pki"
 )
 
@@ -68,7 +71,7 @@ func (p *pass) syncSecret(ctx context.Context, u *v1alpha1.EtcdUser, m *secretMe
 	}
 	live, problem, err := p.applySecret(ctx, u, live)
 	if err != nil && !apierrors.IsConflict(err) {
-		problem = stalled(reason.SecretRejected, "Secret %q cannot be written: %s. Quorate tries again.", u.SecretName(), bounds.SanitizeText(err.Error()))
+		problem = describeRejectedSecret(u, err)
 		// A rejected label or annotation must stop neither the renewal nor the CA rotation of the whole cluster.
 		if fallback := withoutNewMetadata(u, live); !equality.Semantic.DeepEqual(fallback.Spec, u.Spec) {
 			live, _, err = p.applySecret(ctx, fallback, live)
@@ -85,6 +88,15 @@ func (p *pass) syncSecret(ctx context.Context, u *v1alpha1.EtcdUser, m *secretMe
 		m.dueAt = now.Add(secretRetryInterval)
 	}
 	return nil
+}
+
+func describeRejectedSecret(u *v1alpha1.EtcdUser, err error) Outcome {
+	problem := stalled(reason.SecretRejected, "Secret %q cannot be written: %s. Quorate tries again.",
+		u.SecretName(), message.Clause(bounds.SanitizeText(err.Error())))
+	if admission.IsQuotaExceeded(err) {
+		return problem.advise(advice.RaiseResourceQuota)
+	}
+	return problem.advise(advice.AllowRequest.If(apierrors.IsForbidden(err) || admission.IsDenial(err)))
 }
 
 // applySecret writes the result of planSecret if it differs from live. It returns the written Secret, or else live.

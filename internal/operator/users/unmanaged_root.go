@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/access"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
@@ -70,6 +71,6 @@ func (s *rootScan) addUser(name string) {
 func (s *rootScan) addToResult(r *Result) {
 	r.Status.UnmanagedRootUsers, r.Status.UnmanagedRootUserCount = s.names, s.count
 	if s.count > 0 && r.Cluster.Ready {
-		r.Cluster.Message += " " + access.DescribeUnmanagedRootUsers(r.Status)
+		r.Cluster.Message = r.Cluster.Message.Note(access.DescribeUnmanagedRootUsers(r.Status)).Advise(advice.DeleteUnusedAccounts)
 	}
 }

@@ -49,6 +49,9 @@ func APIError(message string) state.Failure { return matchFirst(apiPatterns, mes
 // ConnectionError classifies the error of a request to a member. An empty message is no failure.
 func ConnectionError(message string) state.Failure { return matchFirst(connectionPatterns, message) }
 
+// IsOutOfMemory reports whether the container runtime says that the memory limit is too low even to start a container.
+func IsOutOfMemory(message string) bool { return strings.Contains(message, "memory limit too low") }
+
 func matchAll(patterns []pattern, message string) (causes []state.Cause) {
 	for _, p := range patterns {
 		if strings.Contains(message, p.text) {

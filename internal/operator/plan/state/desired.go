@@ -2,6 +2,7 @@ package state
 
 import (
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -31,10 +32,10 @@ type Desired struct {
 	OptionalClientCerts bool
 	// Plaintext is spec.tls.plaintext.
 	Plaintext memberapi.Plaintext
-	// SizeWarning describes the settings that exceed etcd's advice. It is empty, or starts with a space.
-	SizeWarning string
+	// SizeWarning describes the settings that exceed etcd's advice. It has only notes.
+	SizeWarning message.Message
 	// IneffectiveSelectors is a message about the selectors in spec.podTemplate that should match the members but do not, or empty.
-	IneffectiveSelectors string
+	IneffectiveSelectors message.Message
 	// Hibernated is spec.hibernated, which stops all pods and keeps the volumes.
 	Hibernated bool
 	// Supervised is true if the user must approve each restart of a serving member.

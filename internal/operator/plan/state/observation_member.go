@@ -1,6 +1,7 @@
 package state
 
 import (
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
@@ -38,6 +39,8 @@ type Member struct {
 	InPlaceChanges Changes
 	// PendingResize describes an in-place change that the node has not completed yet. It is empty if there is none.
 	PendingResize string
+	// ResizeAdvice is set if the node defers that change, or fails to apply it.
+	ResizeAdvice []advice.Advice
 	// Trust shows whether the member has loaded the current CA bundles. It is empty if the agent does not report that.
 	Trust TrustState
 	// Problem explains why the pod or its PVC does not come up. It is nil if no cause is known.

@@ -44,6 +44,8 @@ type Failure struct {
 	Cause Cause
 	// Message is a clause for people, without a final period.
 	Message string
+	// Advice is set if the action knows how to end its failure.
+	Advice advice.Advice
 }
 
 // Failed reports whether there is a failure.

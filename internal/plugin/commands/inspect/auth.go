@@ -51,7 +51,7 @@ func summarizeAuth(c *v1alpha1.EtcdCluster) *AuthSummary {
 	}
 	if status := c.Status.Auth; status != nil && status.UnmanagedRootUserCount > 0 {
 		s.UnmanagedRootUsers = status.UnmanagedRootUsers
-		s.Message += " " + access.DescribeUnmanagedRootUsers(status)
+		s.Message += " " + access.DescribeUnmanagedRootUsers(status) + " If one is not needed, remove it with etcdctl user delete."
 	}
 	return s
 }
