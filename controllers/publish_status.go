@@ -102,6 +102,7 @@ func withoutRecord(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 func withoutAuth(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 	s.Auth, s.Conditions = nil, slices.Clone(s.Conditions)
 	meta.RemoveStatusCondition(&s.Conditions, v1alpha1.ConditionAuthReady)
+	s.Diagnoses = slices.DeleteFunc(slices.Clone(s.Diagnoses), func(d v1alpha1.Diagnosis) bool { return d.Condition == v1alpha1.ConditionAuthReady })
 	return s
 }
 

@@ -27,7 +27,7 @@ func reportSteady(c *state.Cluster) decision.Decision {
 	if !d.Message.IsEmpty() {
 		d.Reason, m = reason.DatabaseNearlyFull, m.AsNote()
 	}
-	return *d.Join(m).Note(c.SizeWarning, certificates.WALCertificateNote(c)).
+	return *d.Join(m).Join(c.SizeWarning).Note(certificates.WALCertificateNote(c)).
 		Join(lifecycle.SkippedRestoreNote(c)).Join(lifecycle.UnusedPVCsNote(c)).Join(objects.LargerVolumesNote(c))
 }
 

@@ -37,12 +37,12 @@ func buildConditions(v View, previous []metav1.Condition, now metav1.Time) []met
 }
 
 // setWarning adds a true condition with the message, or removes the condition if the message is empty.
-func (v View) setWarning(conds *[]metav1.Condition, conditionType string, cause reason.Reason, message string, now metav1.Time) {
-	if message == "" {
+func (v View) setWarning(conds *[]metav1.Condition, conditionType string, cause reason.Reason, m message.Message, now metav1.Time) {
+	if m.IsEmpty() {
 		meta.RemoveStatusCondition(conds, conditionType)
 		return
 	}
-	SetCondition(conds, metav1.Condition{Type: conditionType, Status: metav1.ConditionTrue, Reason: string(cause), Message: message}, v.Generation, now)
+	SetCondition(conds, metav1.Condition{Type: conditionType, Status: metav1.ConditionTrue, Reason: string(cause), Message: v.printer.Print(m)}, v.Generation, now)
 }
 
 // shouldResetTransitionTime reports whether the reason of QuorumAvailable has changed to QuorumLost or Waking. The
@@ -263,7 +263,7 @@ func (v View) findProblemWhilePaused() (problem string, inDecision bool) {
 // describeActionFailure returns the reason and message for a failed action. The reason depends on the error from the
 // API server or the member.
 func describeActionFailure(v View) (reason.Reason, message.Message) {
-	m := v.Decision.Message.Note("Quorate's action failed: "+v.Failure.Message, "Quorate tries again")
+	m := v.Decision.Message.Note("Quorate's action failed: "+v.Failure.Message, "Quorate tries again").Advise(v.Failure.Advice)
 	if cause := v.Failure.Cause; cause != state.CauseQuotaExceeded && cause != state.CauseOverridden && cause != state.CauseForbidden {
 		return reason.ActionFailed, m
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
@@ -27,7 +28,7 @@ type View struct {
 	// Backups is the health of the cluster's backups.
 	Backups scheduleplan.Health
 	// OldNamesProblem is the message of the condition OldNamesBroken, or empty.
-	OldNamesProblem string
+	OldNamesProblem message.Message
 	// Failure is the error of the decision's action. It is zero if the action did not fail.
 	Failure state.Failure
 	// NoProgress is true if the cluster has not advanced for longer than plan.Progress allows.

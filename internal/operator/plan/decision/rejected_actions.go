@@ -21,7 +21,7 @@ func ReportRejection(c *state.Cluster, rejected action.Action, summary string) *
 		return nil
 	}
 	reasonCode, fix := ClassifyRejection(failure)
-	d := Blocked(reasonCode, summary+": "+failure.Message, fix)
+	d := Blocked(reasonCode, summary+": "+failure.Message, failure.Advice, fix)
 	if failure.Cause != state.CauseOverridden {
 		d.Note("Quorate tries again every minute").Advise(alternativeAdvice(c, rejected))
 	}

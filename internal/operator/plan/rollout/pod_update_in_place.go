@@ -56,7 +56,8 @@ func ReportPendingPodUpdate(c *state.Cluster) *decision.Decision {
 	notReady := c.NotReadyVotersExcept(state.ListedMember{})
 	for _, m := range c.Members {
 		if m.PendingResize != "" { // The wait may be long, so the message must also report members that are down.
-			return decision.AwaitListed(notReady, reason.UpdatingPods, fmt.Sprintf("%s: %s", m.Name, m.PendingResize)).Join(decision.UnhealthyVotersWarning(c))
+			return decision.AwaitListed(notReady, reason.UpdatingPods, fmt.Sprintf("%s: %s", m.Name, m.PendingResize)).
+				Advise(m.ResizeAdvice...).Join(decision.UnhealthyVotersWarning(c))
 		}
 	}
 	for _, m := range c.Members {
