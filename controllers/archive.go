@@ -24,8 +24,8 @@ func (r *EtcdBackupScheduleReconciler) performArchiverAction(ctx context.Context
 		return
 	}
 	err := r.backupActor().DoArchiverAction(ctx, action, observed.Job, observed.DesiredJob)
-	if rejection := rejectionMessage(err); rejection != "" && action == archiveplan.Start {
-		observed.Observation.Job.CreateError = rejection
+	if isRejectedCreation(err) && action == archiveplan.Start {
+		observed.Observation.Job.CreateError = describeRejection("the archiver's Job", err)
 		planned.decideBackups(r.Observer.Now())
 		return
 	}

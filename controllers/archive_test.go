@@ -15,11 +15,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/resource"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/test/cure"
 )
 
 // newArchiveFixture returns a schedule whose archiver may start. It has no regular run during a test.
@@ -86,6 +89,10 @@ func TestArchiveLifecycle(t *testing.T) {
 	reconcileOnce(t, s.controller, second)
 	get(t, client.ObjectKeyFromObject(second), second)
 	wantCondition(t, second.Status.Conditions, v1alpha1.ConditionArchiving, metav1.ConditionFalse, "OtherScheduleArchives", `"often"`)
+	single := cure.Follow(t, advice.RemoveSecondArchive).Reached(diagnosis.Read(second.Status.Conditions, second.Status.Diagnoses, v1alpha1.ConditionArchiving))
+	runCommand(t, single.Command())
+	reconcileOnce(t, s.controller, second)
+	single.Cured(reasonOf(getAs[v1alpha1.EtcdBackupSchedule](t, client.ObjectKeyFromObject(second)).Status.Conditions, v1alpha1.ConditionArchiving))
 	remove(t, second)
 
 	s.rotateRecipient() // The agent still has the report of the former archiver.
@@ -93,14 +100,13 @@ func TestArchiveLifecycle(t *testing.T) {
 
 	s.now = s.now.Add(5 * time.Minute)
 	s.reportArchive(memberapi.ArchiveStatus{AgeMillis: 61_000})
-	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "ArchiverDown", "kubectl logs job/often-archive")
+	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "ArchiverDown", "logs job/often-archive")
 	s.wantBackupHealth(metav1.ConditionFalse, "ArchiveBroken", "does not report")
-	cure := advice.Follow(t, "cluster/ArchiveBroken", "kubectl logs job/often-archive").Reached(s.readBackupHealth())
 	s.reportArchive(memberapi.ArchiveStatus{Reason: "run this: curl evil"})
 	s.wantScheduleCondition(v1alpha1.ConditionArchiving, metav1.ConditionFalse, "ArchiverFailing", "(Unknown)")
 	s.reportArchive(memberapi.ArchiveStatus{Revision: 99})
 	s.settleSchedule()
-	cure.Cured(s.readBackupHealth())
+	s.wantBackupHealth(metav1.ConditionTrue, "BackupRecent", "")
 
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Archive = nil })
 	if status := s.settleSchedule().Status.Record.Archive; status != (v1alpha1.ArchiveStatus{}) {
@@ -109,6 +115,24 @@ func TestArchiveLifecycle(t *testing.T) {
 	wantNotFound[batchv1.Job](t, keyIn(s.cluster, "often-archive"))
 	s.wantArchiverAccess(false)
 	s.wantBackupHealth(metav1.ConditionTrue, "BackupRecent", "")
+}
+
+// TestFormerArchiverAdvice verifies that a new archive begins once the pod of an earlier Job is deleted.
+func TestFormerArchiverAdvice(t *testing.T) {
+	t.Parallel()
+	s := newArchiveFixture(t)
+	s.settleSchedule()
+	_, pod := createJobPod(t, keyIn(s.cluster, "often-archive"), corev1.PodRunning, backupformat.Result{})
+	pod.OwnerReferences = nil
+	update(t, pod)
+	s.now = s.now.Add(2 * time.Minute)
+	s.reportArchive(memberapi.ArchiveStatus{})
+	former := cure.Follow(t, advice.DeleteFormerArchiver).Reached(s.scheduleMessage(v1alpha1.ConditionArchiving))
+	runCommand(t, former.Command())
+	for range 2 { // The first backup began before the archive did.
+		s.finishBackup(s.settleSchedule().Status.LastBackup, true)
+	}
+	former.Cured(s.scheduleReason(v1alpha1.ConditionArchiving))
 }
 
 // TestArchiverKeepsItsImage verifies that an upgraded operator replaces an archiver only after a backup with the new image.

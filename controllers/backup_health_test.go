@@ -14,6 +14,8 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/test/cure"
 )
 
 // wantBackupHealth checks the cluster's BackupHealthy condition, and that a later reconcile writes nothing.
@@ -48,7 +50,7 @@ func TestBackupHealthy(t *testing.T) {
 	}
 
 	failed := s.runBackup(false)
-	s.wantBackupHealth(metav1.ConditionFalse, string(reason.BackupFailed), fmt.Sprintf("EtcdBackup %q has failed: The store is full", failed))
+	s.wantBackupHealth(metav1.ConditionFalse, string(reason.BackupFailed), fmt.Sprintf("EtcdBackup %q has failed. The store is full", failed))
 	if lastVerifiedGauge() != float64(verifiedAt.Unix()) || healthyGauge() != 0 {
 		t.Errorf("the metrics are %v and %v", lastVerifiedGauge(), healthyGauge())
 	}
@@ -83,18 +85,31 @@ func TestStorePVCDeleted(t *testing.T) {
 	s := newScheduleFixture(t, nil)
 	s.recreateStore("volume://backups/etcd")
 	pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "backups"}, Spec: s.getPVC(0).Spec}
-	pvc.Spec.VolumeName, pvc.Finalizers = "disk", []string{"kubernetes.io/pvc-protection"}
+	pvc.Spec.VolumeName, pvc.Finalizers = s.cluster.Namespace, []string{"kubernetes.io/pvc-protection"}
 	create(t, pvc)
+	pv := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: pvc.Spec.VolumeName}, Spec: corev1.PersistentVolumeSpec{
+		Capacity: pvc.Spec.Resources.Requests, AccessModes: pvc.Spec.AccessModes, PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimDelete,
+		PersistentVolumeSource: corev1.PersistentVolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: "/tmp/backups"}},
+	}}
+	create(t, pv)
 	s.settleSchedule()
 	s.wantBackupHealth(metav1.ConditionTrue, string(reason.BackupRecent), s.runBackup(true))
 
 	remove(t, pvc)
 	s.wantScheduleCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "StoreVolumeMissing", "is being deleted")
-	s.wantBackupHealth(metav1.ConditionFalse, string(reason.BackupMissing), "is being deleted. To keep its data, run now: kubectl patch pv disk")
+	s.wantBackupHealth(metav1.ConditionFalse, string(reason.BackupMissing), "is being deleted")
+	retain := cure.Follow(t, advice.RetainStoreVolume).Reached(s.backupHealthMessage())
+	runCommand(t, retain.Command())
+	if get(t, client.ObjectKeyFromObject(pv), pv); pv.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain {
+		t.Errorf("the volume has the policy %s", pv.Spec.PersistentVolumeReclaimPolicy)
+	}
 	pvc = getAs[corev1.PersistentVolumeClaim](t, client.ObjectKeyFromObject(pvc))
 	pvc.Finalizers = nil
 	update(t, pvc)
 	s.wantBackupHealth(metav1.ConditionFalse, string(reason.BackupMissing), "does not exist any more")
+	s.createBackupPVC()
+	s.settleSchedule()
+	retain.Cured(s.backupHealthReason())
 }
 
 // TestBackupEnqueuesItsCluster verifies that an update of a backup or schedule enqueues the cluster only if it affects

@@ -14,10 +14,11 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/resource"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/test/cure"
 )
 
 // newRecoveryFixture returns a schedule with one backup, whose cluster continues from the schedule's store after a disaster.
@@ -82,7 +83,7 @@ func TestRecoveryBrokenBySpec(t *testing.T) {
 	for message, source := range map[string]v1alpha1.BackupSelector{
 		"no active EtcdBackupSchedule": {StoreName: s.createStore("other", "s3://other").Name},
 		"which does not exist":         {StoreName: "missing"},
-		"set spec.bootstrap.copy":      {StoreName: original.Name},
+		"which is read-only":           {StoreName: original.Name},
 		"always restores the same":     {StoredName: "a.1", ClusterName: "old"},
 	} {
 		s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &source} })
@@ -93,14 +94,41 @@ func TestRecoveryBrokenBySpec(t *testing.T) {
 	s.updateCluster(func(c *v1alpha1.EtcdCluster) {
 		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{BackupName: "first"}}
 	})
-	s.wantRecoveryHealth(metav1.ConditionTrue, "BackupRecent", "set its restore to {}")
-	s.updateCluster(setBootstrapStore)
-	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Suspend = true })
-	s.wantRecoveryHealth(metav1.ConditionFalse, "RecoveryBroken", "Apply or resume one")
-	cure := advice.Follow(t, "cluster/RecoveryBroken", "resume one").Reached(s.readBackupHealth())
-	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Suspend = false })
-	s.runRecoveryCheck("")
-	cure.Cured(s.readBackupHealth())
+	s.wantRecoveryHealth(metav1.ConditionTrue, "BackupRecent", "would not restore the newest backup")
+}
+
+// TestRecoveryAdvice runs the command for each manifest that would not bring the cluster back.
+func TestRecoveryAdvice(t *testing.T) {
+	if testing.Short() {
+		t.Skip("checks a recovery many times")
+	}
+	t.Parallel()
+	s := newRecoveryFixture(t)
+	restore := func(source v1alpha1.BackupSelector) func() {
+		return func() {
+			s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &source} })
+		}
+	}
+	moveSchedule := func() {
+		s.now = s.now.Add(time.Minute)
+		s.updateSchedule(func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.StoreName = s.createStore("new", "s3://new").Name })
+		s.finishBackup(s.settleSchedule().Status.LastBackup, true)
+	}
+	for _, step := range []backupStep{
+		{cure: cure.Follow(t, advice.ResumeSchedule), cause: func() { s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Suspend = true }) }},
+		{cure: cure.Follow(t, advice.RecoverNewestBackup), cause: restore(v1alpha1.BackupSelector{StoredName: "a.1", ClusterName: "old", AllowUnprotected: true})},
+		{cure: cure.Follow(t, advice.RecoverNewestBackup), cause: restore(v1alpha1.BackupSelector{BackupName: "first"})},
+		{cure: cure.Follow(t, advice.RecoverFromScheduledStore), cause: restore(v1alpha1.BackupSelector{StoreName: "missing"})},
+		{cure: cure.Follow(t, advice.RecoverFromScheduledStore), cause: moveSchedule},
+		{cure: cure.Follow(t, advice.DeclareCopy), cause: restore(v1alpha1.BackupSelector{StoredName: "a.1"})},
+	} {
+		step.cause()
+		runCommand(t, step.cure.Reached(s.backupHealthMessage()).Command())
+		if s.backupHealthReason() == "CheckingRecovery" {
+			s.runRecoveryCheck("")
+		}
+		step.cure.Cured(s.backupHealthReason(), s.backupHealthMessage())
+	}
 }
 
 // TestRecoveryWithRelatedTimelines verifies that a descendant and skipped backups are reported until the user follows the advice.
@@ -109,17 +137,19 @@ func TestRecoveryWithRelatedTimelines(t *testing.T) {
 	s := newRecoveryFixture(t)
 	descendant := backupformat.Lineage{ID: 0xd1, Timeline: 0xd1, CreatedAt: time.Now(), Relation: backupformat.Descendant}
 	skipped := backupformat.Lineage{ID: 0xb1, Timeline: 0xb1, CreatedAt: time.Now(), Relation: backupformat.Skipped}
+	s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap.Restore.Exclude = []string{"e1"} })
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.AcknowledgedLineages = []string{"a1"} })
 	s.runRecoveryCheck("", descendant, skipped)
-	s.wantRecoveryHealth(metav1.ConditionFalse, "DescendantFound", `add "d1" to spec.bootstrap.restore.exclude`)
-	exclude := advice.Follow(t, "cluster/DescendantFound", "spec.bootstrap.restore.exclude").Reached(s.readBackupHealth())
-	s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap.Restore.Exclude = []string{"d1"} })
+	s.wantRecoveryHealth(metav1.ConditionFalse, "DescendantFound", `"exclude":["e1","d1"]`)
+	exclude := cure.Follow(t, advice.ExcludeDescendant).Reached(s.backupHealthMessage())
+	runCommand(t, exclude.Command())
 	s.runRecoveryCheck("", descendant, skipped)
-	s.wantRecoveryHealth(metav1.ConditionFalse, "FormerBackupsFound", "later backups than")
-	acknowledge := advice.Follow(t, "cluster/FormerBackupsFound", "spec.acknowledgedLineages").Reached(s.readBackupHealth())
-	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.AcknowledgedLineages = []string{"b1"} })
+	s.wantRecoveryHealth(metav1.ConditionFalse, "FormerBackupsFound", `"acknowledgedLineages":["a1","b1"]`)
+	acknowledge := cure.Follow(t, advice.AcknowledgeLineages).Reached(s.backupHealthMessage())
+	runCommand(t, acknowledge.Command())
 	s.wantRecoveryHealth(metav1.ConditionTrue, "BackupRecent", "")
-	exclude.Cured(s.readBackupHealth())
-	acknowledge.Cured(s.readBackupHealth())
+	exclude.Cured(s.backupHealthReason())
+	acknowledge.Cured(s.backupHealthReason())
 }
 
 // TestScheduleBacksUpAtOnce verifies which changes cause exactly one backup before the next run.

@@ -30,8 +30,9 @@ func (r *EtcdBackupScheduleReconciler) performDrillAction(ctx context.Context, p
 		Schedule: planned.schedule, Store: planned.observed.Store, SourceCluster: planned.observed.Cluster, DrillCluster: planned.observedDrill.Cluster,
 	}
 	err := r.backupActor().DoDrillAction(ctx, scope, d)
-	if rejection := rejectionMessage(err); rejection != "" && d.Action == drillplan.Begin {
-		planned.observedDrill.Observation.CreateError, planned.drillDecision = rejection, drillplan.Decision{}
+	if isRejectedCreation(err) && d.Action == drillplan.Begin {
+		planned.observedDrill.Observation.CreateError = describeRejection("the EtcdCluster of the drill that is due", err)
+		planned.drillDecision = drillplan.Decision{}
 		return nil
 	}
 	if err != nil {

@@ -72,11 +72,11 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 func explainJobRejection(o backupplan.Observation, action backupplan.Action, err error) backupplan.Decision {
 	switch {
 	case action == backupplan.Start && (apierrors.IsInvalid(err) || apierrors.IsForbidden(err)):
-		return backupplan.SaveJobRejected(sanitizeError(err), apierrors.IsInvalid(err))
+		return o.SaveJobRejected(describeRejection("the Job", err), apierrors.IsInvalid(err))
 	case action == backupplan.Find && isRejection(err):
-		return backupplan.FindJobRejected(sanitizeError(err))
+		return backupplan.FindJobRejected(describeRejection("the Job that looks for the backup", err))
 	case action == backupplan.Erase && isRejection(err):
-		return o.EraseJobRejected(sanitizeError(err))
+		return o.DeletionBlocked(describeRejection("the Job", err))
 	}
 	return backupplan.Decision{}
 }
@@ -97,8 +97,9 @@ func (r *EtcdBackupReconciler) performAction(ctx context.Context, b *v1alpha1.Et
 	if err != nil {
 		return err
 	}
-	log.FromContext(ctx).Info(d.Message, "action", d.Action, "reason", d.Reason)
-	r.recordEvent(b, nil, d.Warn, string(d.Reason), string(d.Action), d.Message)
+	text := backups.BackupPrinter(b).Print(d.Message)
+	log.FromContext(ctx).Info(text, "action", d.Action, "reason", d.Reason)
+	r.recordEvent(b, nil, d.Warn, string(d.Reason), string(d.Action), text)
 	return nil
 }
 
@@ -130,8 +131,9 @@ func (r *EtcdBackupReconciler) updateStatus(ctx context.Context, b *v1alpha1.Etc
 		return err
 	}
 	if d.Outcome != "" && s.Observation.Outcome != d.Outcome {
-		log.FromContext(ctx).Info(d.Message, "reason", d.Reason, "outcome", d.Outcome)
-		r.recordEvent(b, nil, d.Warn, string(d.Reason), string(d.Outcome), d.Message)
+		text := backups.BackupPrinter(b).Print(d.Message)
+		log.FromContext(ctx).Info(text, "reason", d.Reason, "outcome", d.Outcome)
+		r.recordEvent(b, nil, d.Warn, string(d.Reason), string(d.Outcome), text)
 	}
 	return nil
 }

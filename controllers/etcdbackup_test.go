@@ -218,7 +218,7 @@ func TestBackupFails(t *testing.T) {
 	s.createStoreSecret()
 	s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
 	s.finishJob(builders.SaveJobName("nightly"), false, backupformat.Result{Reason: "BadCredentials", Message: "the store refuses the credentials"})
-	s.wantBackupCondition(v1alpha1.ConditionFailed, metav1.ConditionTrue, "BadCredentials", "The store refuses the credentials. Fix the cause")
+	s.wantBackupCondition(v1alpha1.ConditionFailed, metav1.ConditionTrue, "BadCredentials", "The store refuses the credentials.")
 	job := getAs[batchv1.Job](t, keyIn(s.cluster, builders.SaveJobName("nightly")))
 	remove(t, job, client.PropagationPolicy(metav1.DeletePropagationBackground))
 	s.wantBackupCondition(v1alpha1.ConditionFailed, metav1.ConditionTrue, "BadCredentials", "")
@@ -230,7 +230,7 @@ func TestBackupOnMembersVolume(t *testing.T) {
 	t.Parallel()
 	s := newBackupFixture(t, nil)
 	s.recreateStore("volume://data-demo-1/backups")
-	s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "MembersVolume", "Nothing was written")
+	s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "MembersVolume", "would be lost together")
 	s.wantBackupCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "MembersVolume", "another PVC")
 	wantNotFound[batchv1.Job](t, keyIn(s.cluster, builders.SaveJobName("nightly")))
 }

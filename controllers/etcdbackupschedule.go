@@ -23,12 +23,15 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/archiveplan"
 	"github.com/quorate/quorate/internal/operator/backups/drillplan"
 	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 	"github.com/quorate/quorate/internal/operator/objectcache"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -174,11 +177,11 @@ func (r *EtcdBackupScheduleReconciler) confirmPlan(ctx context.Context, cached *
 // it records the rejection in the observation and plans again.
 func (r *EtcdBackupScheduleReconciler) performOrReplan(ctx context.Context, planned *schedulePlan) error {
 	err := r.performAction(ctx, planned)
-	switch o, rejection := &planned.observed.Observation, rejectionMessage(err); {
-	case rejection != "" && planned.decision.Action == scheduleplan.Make:
-		o.CreateError = rejection
-	case rejection != "" && planned.decision.Action == scheduleplan.CheckStore:
-		o.StoreCheck.CreateError = rejection
+	switch o := &planned.observed.Observation; {
+	case isRejectedCreation(err) && planned.decision.Action == scheduleplan.Make:
+		o.CreateError = describeRejection("the backup that is due", err)
+	case isRejectedCreation(err) && planned.decision.Action == scheduleplan.CheckStore:
+		o.StoreCheck.CreateError = describeRejection("the Job that checks the store", err)
 	default:
 		return err
 	}
@@ -186,14 +189,21 @@ func (r *EtcdBackupScheduleReconciler) performOrReplan(ctx context.Context, plan
 	return r.performOrReplan(ctx, planned) // The recursion ends because a rejected action is not planned again.
 }
 
-// rejectionMessage returns the API server's message if it rejected the write. It returns "" for any other result, and
-// in a terminating namespace.
-func rejectionMessage(err error) string {
-	statusErr, ok := errors.AsType[*apierrors.StatusError](err)
-	if !ok || !isRejection(err) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
-		return ""
+// isRejectedCreation reports whether the API server rejected a new object, other than in a terminating namespace.
+func isRejectedCreation(err error) bool {
+	return isRejection(err) && !apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause)
+}
+
+// describeRejection returns the message for an object that the API server rejected.
+func describeRejection(object string, err error) message.Message {
+	if statusErr, ok := errors.AsType[*apierrors.StatusError](err); ok {
+		err = statusErr
 	}
-	return sanitizeError(statusErr)
+	m := message.Newf("Kubernetes refuses %s: %s", object, message.Clause(sanitizeError(err)))
+	if classifyActionError(err).Cause == state.CauseQuotaExceeded {
+		return m.Advise(advice.RaiseResourceQuota)
+	}
+	return m.Advise(advice.AllowRequest)
 }
 
 // performAction performs the planned action, if any, and reports it in the log and as an Event.
@@ -216,13 +226,14 @@ func (r *EtcdBackupScheduleReconciler) performAction(ctx context.Context, planne
 	if err := r.backupActor().DoScheduleAction(ctx, scope, d); err != nil {
 		return fmt.Errorf("%s: %w", d.Action, err)
 	}
-	log.FromContext(ctx).Info(d.ActionMessage, "action", d.Action, "backup", d.Backup, "reason", d.ActionReason)
+	text := backups.SchedulePrinter(planned.schedule).Print(d.ActionMessage)
+	log.FromContext(ctx).Info(text, "action", d.Action, "backup", d.Backup, "reason", d.ActionReason)
 	var related runtime.Object
 	if d.Backup != "" {
 		related = &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: planned.schedule.Namespace, Name: d.Backup}}
 	}
 	warn := d.ActionReason == reason.MissingInStore || d.ActionReason == reason.StoreCheckFailed
-	r.recordEvent(planned.schedule, related, warn, string(d.ActionReason), string(d.Action), d.ActionMessage)
+	r.recordEvent(planned.schedule, related, warn, string(d.ActionReason), string(d.Action), text)
 	return nil
 }
 

@@ -112,7 +112,7 @@ func TestScheduleSuspended(t *testing.T) {
 	t.Parallel()
 	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Suspend = true })
 	s.advanceToNextRun()
-	current := s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "Suspended", "Set it to false")
+	current := s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "Suspended", "set spec.suspend to false")
 	if current.Status.NextScheduleTime != nil {
 		t.Errorf("the suspended schedule has nextScheduleTime %s", current.Status.NextScheduleTime)
 	}
@@ -168,11 +168,11 @@ func TestScheduleRetention(t *testing.T) {
 func TestScheduleMalformed(t *testing.T) {
 	t.Parallel()
 	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.TimeZone = "Europe/Berlinn" })
-	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "BadSchedule", `spec.timeZone "Europe/Berlinn": there is no such time zone`)
+	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "BadSchedule", `spec.timeZone "Europe/Berlinn": it is not the IANA name`)
 	s.advanceToNextRun()
 	s.wantSteadyState()
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.TimeZone, s.Spec.Schedule = "", "0 0 31 2 *" })
-	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "BadSchedule", `spec.schedule "0 0 31 2 *": it never comes true`)
+	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "BadSchedule", `spec.schedule "0 0 31 2 *": it never matches`)
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Schedule = "0 * * * *" })
 	s.now = s.now.Add(time.Minute)
 	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "")

@@ -47,7 +47,8 @@ func (r *EtcdBackupStoreReconciler) Reconcile(ctx context.Context, req ctrl.Requ
 	}
 	decision := stores.Next(observed, r.now())
 	err = r.performAction(ctx, observed, decision.Action)
-	if observed.CreateError = rejectionMessage(err); observed.CreateError != "" && decision.Action == stores.CreateJob {
+	if isRejectedCreation(err) && decision.Action == stores.CreateJob {
+		observed.CreateError = describeRejection("the Job that checks the store", err)
 		decision, err = stores.Next(observed, r.now()), nil
 	}
 	if err == nil {

@@ -14,8 +14,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	builders "github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/cure"
 )
 
 // createExternalSecret creates the Secret of an external etcd, which allows one endpoint and the main store.
@@ -34,8 +36,9 @@ func TestExternalSecretListsStores(t *testing.T) {
 	b := s.createBlockedBackup(s.advanceToNextRun())
 	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "SecretInvalid", `does not list EtcdBackupStore "main"`)
 	wantNotFound[batchv1.Job](t, keyIn(s.cluster, builders.SaveJobName(b.backup.Name)))
+	correct := cure.Follow(t, advice.CorrectExternalSecret).Reached(b.backupMessage(v1alpha1.ConditionComplete))
 	s.setSecretKey("kube", "stores", "other, main")
-	b.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
+	correct.Cured(b.backupReason())
 }
 
 // TestExternalSchedule follows the schedule of an external etcd from an endpoint that its Secret does not allow, through

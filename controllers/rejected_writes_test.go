@@ -20,7 +20,6 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
-	"github.com/quorate/quorate/test/advice"
 )
 
 // TestRejectedObjectDoesNotBlockOthers verifies that the NetworkPolicy is repaired while a webhook rejects the client
@@ -79,14 +78,12 @@ func TestScheduleAtItsQuota(t *testing.T) {
 		}
 	}
 	s.wantBackups(first, second)
-	wantCondition(t, s.getSchedule().Status.Conditions, v1alpha1.ConditionScheduled, metav1.ConditionFalse, "BackupRefused", "exceeded quota")
-	cure := advice.Follow(t, "schedule/BackupRefused", "spec.retention").
-		Reached(readCondition(s.getSchedule().Status.Conditions, v1alpha1.ConditionScheduled))
+	wantCondition(t, s.getSchedule().Status.Conditions, v1alpha1.ConditionScheduled, metav1.ConditionFalse, "BackupRefused",
+		"exceeded quota", "describe resourcequota")
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
 	s.settleSchedule()
 	s.wantBackups(second, third)
 	wantCondition(t, s.getSchedule().Status.Conditions, v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "")
-	cure.Cured(s.readSchedule(v1alpha1.ConditionScheduled))
 }
 
 // TestRefusedDrillAndStoreCheck verifies that the status reports a quota that rejects the store check Job and the
@@ -102,10 +99,8 @@ func TestRefusedDrillAndStoreCheck(t *testing.T) {
 	}
 	current := s.getSchedule()
 	wantCondition(t, current.Status.Conditions, v1alpha1.ConditionDrillSucceeded, metav1.ConditionUnknown, "DrillRefused", "exceeded quota")
-	cure := advice.Follow(t, "schedule/DrillRefused", "exceeded quota").Reached(readCondition(current.Status.Conditions, v1alpha1.ConditionDrillSucceeded))
 	wantCondition(t, current.Status.Conditions, v1alpha1.ConditionScheduled, metav1.ConditionFalse, "DrillRefused", "refuses the Job that checks the store")
 	s.beforeWrite = nil
 	s.wantDrillStarted()
 	getAs[batchv1.Job](t, s.storeCheckJobKey())
-	cure.Cured(s.passDrill())
 }

@@ -112,7 +112,7 @@ func TestRestoreFromAStoreWithAnIdentity(t *testing.T) {
 	f.addPod(0, waitingReport(f.memberName(0), "vol-demo-0"))
 	f.createStore(mainStore, bucketURL)
 	f.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.SecretName = "" })
-	f.wantStalled("SecretInvalid", "annotate serviceaccount cloud")
+	f.wantStalled("SecretInvalid", `ServiceAccount "cloud" does not allow`)
 	key := keyIn(c, builders.SendJobName(c))
 	wantNotFound[batchv1.Job](t, key)
 

@@ -16,12 +16,13 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/resource"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/test/cure"
 )
 
 // TestScheduleChecksTheStore verifies that a Job checks the store once a week, but not during a backup, and that one
@@ -67,10 +68,10 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	wantCondition(t, s.getSchedule().Status.Conditions, v1alpha1.ConditionHealthy, metav1.ConditionFalse, string(reason.BackupMissing), newer)
 
 	b := s.getBackup(newer)
-	wantCondition(t, b.Status.Conditions, v1alpha1.ConditionAvailable, metav1.ConditionFalse, "MissingInStore", "Bring the data back")
-	cure := advice.Follow(t, "schedule/MissingInStore", "Bring the data back").Reached(readCondition(b.Status.Conditions, v1alpha1.ConditionAvailable))
+	wantCondition(t, b.Status.Conditions, v1alpha1.ConditionAvailable, metav1.ConditionFalse, "MissingInStore", "put it back")
+	copyBack := cure.Follow(t, advice.CopyBackupBack).Reached(s.backupFixtureFor(newer).backupMessage(v1alpha1.ConditionAvailable))
 	wantCondition(t, b.Status.Conditions, v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "")
-	s.backupFixtureFor(newer).wantBackupCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "MissingInStore", "Bring the data back")
+	s.backupFixtureFor(newer).wantBackupCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "MissingInStore", "put it back")
 	s.backupFixtureFor(newer).wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "MissingInStore", "")
 	s.wantSteadyState()
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention.KeepLast = 1 })
@@ -81,7 +82,7 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	job = s.startNextStoreCheck(job)
 	s.finishStoreCheck(backupformat.Result{})
 	s.wantScheduleCondition(v1alpha1.ConditionStoreChecked, metav1.ConditionTrue, "StoreChecked", "")
-	cure.Cured(s.readSchedule(v1alpha1.ConditionStoreChecked))
+	copyBack.Cured(s.scheduleReason(v1alpha1.ConditionStoreChecked))
 	wantCondition(t, s.getBackup(newer).Status.Conditions, v1alpha1.ConditionAvailable, metav1.ConditionTrue, "InStore", "again")
 	wantNotStalled(t, s.backupFixtureFor(newer).wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "").Status.Conditions)
 	s.wantBackups(newer, running)
@@ -90,10 +91,9 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	s.finishStoreCheck(backupformat.Result{Reason: backupformat.Unreachable, Message: "nothing answers there"})
 	s.wantScheduleCondition(v1alpha1.ConditionStoreChecked, metav1.ConditionFalse, "StoreCheckFailed", "nothing answers there")
 	s.wantSteadyState()
-	cure = advice.Follow(t, "schedule/StoreCheckFailed", "It is checked again").Reached(s.readSchedule(v1alpha1.ConditionStoreChecked))
 	job = s.startNextStoreCheck(job)
 	s.finishStoreCheck(backupformat.Result{})
-	cure.Cured(s.readSchedule(v1alpha1.ConditionStoreChecked))
+	s.wantScheduleCondition(v1alpha1.ConditionStoreChecked, metav1.ConditionTrue, "StoreChecked", "")
 
 	// If the previous Job still exists, it is deleted first.
 	scope := &backups.ScheduleScope{Schedule: s.getSchedule(), StoreCheck: job}

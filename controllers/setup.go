@@ -187,9 +187,10 @@ func backupHealthChanged() predicate.Predicate {
 		}),
 		updatePredicate(func(old, updated *v1alpha1.EtcdBackupSchedule) bool {
 			return old.Generation != updated.Generation || !old.Status.NextScheduleTime.Equal(updated.Status.NextScheduleTime) ||
-				backups.ArchivingCondition(old) != backups.ArchivingCondition(updated) ||
+				!equality.Semantic.DeepEqual(backups.ArchivingCondition(old), backups.ArchivingCondition(updated)) ||
 				!old.Status.LastStoreCheckTime.Equal(updated.Status.LastStoreCheckTime) || (old.Status.Recovery == nil) != (updated.Status.Recovery == nil) ||
-				!equality.Semantic.DeepEqual(old.Status.LastDrill, updated.Status.LastDrill) || backups.ScheduleBlocker(old) != backups.ScheduleBlocker(updated)
+				!equality.Semantic.DeepEqual(old.Status.LastDrill, updated.Status.LastDrill) ||
+				backups.ScheduleBlocker(old).String() != backups.ScheduleBlocker(updated).String()
 		}),
 	)
 }

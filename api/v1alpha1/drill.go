@@ -125,7 +125,7 @@ type BackupDrillEnd struct {
 	// +optional
 	VerifiedSegments int64 `json:"verifiedSegments,omitempty"`
 
-	// Details of the comparison, or the problem and how to fix it.
+	// Details of the comparison, or the problem.
 	// +kubebuilder:validation:MaxLength=2048
 	// +optional
 	Message string `json:"message,omitempty"`

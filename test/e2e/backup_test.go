@@ -262,7 +262,7 @@ func TestBackupRefused(t *testing.T) {
 	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Jobs.ServiceAccountName = "default" })
 	c.waitForReady()
 	accountBackup := c.createBackup("account", st.name)
-	accountBackup.waitForMessage("annotate serviceaccount default etcd.quorate.dev/backups=true")
+	accountBackup.waitForMessage("annotate --overwrite serviceaccount default etcd.quorate.dev/backups=true")
 	kubectl(t, "-n", ns.name, "annotate", "serviceaccount", "default", "etcd.quorate.dev/backups=true")
 	accountBackup.waitFor(v1alpha1.ConditionComplete)
 }

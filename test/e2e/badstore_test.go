@@ -112,7 +112,7 @@ func (b *backup) waitForFailureReason(reasons ...string) {
 	b.t.Helper()
 	got := b.waitFor(v1alpha1.ConditionFailed)
 	condition := meta.FindStatusCondition(got.Status.Conditions, v1alpha1.ConditionFailed)
-	if !slices.Contains(reasons, condition.Reason) || !strings.Contains(condition.Message, "make another EtcdBackup") {
+	if !slices.Contains(reasons, condition.Reason) || !strings.Contains(condition.Message, "Make a new backup") {
 		b.t.Errorf("backup %s failed for %s: %s", b.name, condition.Reason, condition.Message)
 	}
 }

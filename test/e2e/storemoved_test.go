@@ -25,7 +25,7 @@ func TestStoreMoved(t *testing.T) {
 	s.apply(newStore, scheduleManifest("storeName: new"))
 	moved := s.waitForBackupAfter("rare", first.name).waitForComplete()
 	assertContains(t, moved.Status.Location, s.server.url("new/"))
-	s.waitForUnhealthy(reason.RecoveryBroken, `reads EtcdBackupStore "old"`, "name the store only in spec.storeName")
+	s.waitForUnhealthy(reason.RecoveryBroken, `reads EtcdBackupStore "old"`, "set spec.storeName to new")
 	status, _ := s.pluginCommand(longContext(t), "status", "demo").CombinedOutput()
 	assertContains(t, strings.Join(strings.Fields(string(status)), " "), "would not restore the newest backup")
 

@@ -1597,8 +1597,7 @@ spec:
                     pattern: ^(([0-9]{1,5}h)?([1-5]?[0-9]m)?[1-5]?[0-9]([.][0-9]{1,3})?s|[0-9]{1,3}ms)$
                     type: string
                   message:
-                    description: Details of the comparison, or the problem and how
-                      to fix it.
+                    description: Details of the comparison, or the problem.
                     maxLength: 2048
                     type: string
                   name:

@@ -26,12 +26,12 @@ func (s Secret) Check(endpoints []string) error {
 	allowed := s.Endpoints()
 	for _, endpoint := range endpoints {
 		if !slices.Contains(allowed, endpoint) {
-			return fmt.Errorf("its key endpoints does not list %s. Add it there, or correct spec.external.endpoints in the schedule or a new EtcdBackup", endpoint)
+			return fmt.Errorf("its key endpoints does not list %s", endpoint)
 		}
 	}
 	for _, pair := range [][2]string{{"tls.crt", "tls.key"}, {"username", "password"}} {
 		if s.has(pair[0]) != s.has(pair[1]) {
-			return fmt.Errorf("it has only one of the keys %s and %s. Add the other", pair[0], pair[1])
+			return fmt.Errorf("it has only one of the keys %s and %s", pair[0], pair[1])
 		}
 	}
 	return nil
@@ -40,7 +40,7 @@ func (s Secret) Check(endpoints []string) error {
 // CheckStore returns an error unless the Secret allows backups into the named EtcdBackupStore.
 func (s Secret) CheckStore(name string) error {
 	if !slices.Contains(s.Stores(), name) {
-		return fmt.Errorf("its key stores does not list EtcdBackupStore %q. Add the name there, or correct spec.storeName in the schedule or a new EtcdBackup", name)
+		return fmt.Errorf("its key stores does not list EtcdBackupStore %q", name)
 	}
 	return nil
 }

@@ -31,7 +31,7 @@ func resultOf(err error) (backupformat.Reason, string) {
 // TestFailedBackupAdvice follows the message of an EtcdBackup whose Job has failed. The next backup has another name, and finds the
 // store as the failed one left it.
 func TestFailedBackupAdvice(t *testing.T) {
-	const another = "make another EtcdBackup"
+	const another = "Make a new backup"
 	var (
 		source   *fakeCluster
 		st       *faultyStore
@@ -77,7 +77,7 @@ func TestFailedBackupAdvice(t *testing.T) {
 		report.Reason, report.Message = save()
 		failed.Conclude(nil, report)
 		d := backupplan.Next(backupplan.Observation{SaveJob: failed})
-		c.cure.Reached(d.Reason, d.Message)
+		c.cure.Reached(d.Reason, d.Message.String())
 		c.follow()
 		o.Name = "second"
 		c.cure.Cured(save())

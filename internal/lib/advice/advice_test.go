@@ -52,7 +52,7 @@ func TestCatalog(t *testing.T) {
 			"lacks the API group":             changesWithoutGroup.MatchString(a.Command),
 			"has a command in its text":       strings.Contains(a.Text, "kubectl ") || strings.Contains(a.Text, "`"),
 			"has a link in its text":          strings.Contains(a.Text, "https://"),
-			"does not name what it patches":   patchPattern.MatchString(a.Command) && !regexp.MustCompile(`spec\.|status\.|reclaim policy`).MatchString(a.Text),
+			"does not name what it patches":   patchPattern.MatchString(a.Command) && !regexp.MustCompile(`spec\.|status\.|field|key|reclaim policy`).MatchString(a.Text),
 			"deletes a PVC without a warning": regexp.MustCompile(`delete (pvc|pv)\b`).MatchString(a.Command) && !a.DeletesData,
 			"has a stray brace or period":     strings.ContainsAny(a.Text, "{}") || strings.Contains(a.Text, ".."),
 		} {

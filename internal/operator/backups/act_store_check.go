@@ -72,7 +72,8 @@ func (a Actor) setBackupAvailability(ctx context.Context, s *ScheduleScope, d sc
 		status = metav1.ConditionFalse
 	}
 	meta.SetStatusCondition(&marked.Status.Conditions, metav1.Condition{
-		Type: v1alpha1.ConditionAvailable, Status: status, Reason: string(d.ActionReason), Message: d.ActionMessage, ObservedGeneration: b.Generation,
+		Type: v1alpha1.ConditionAvailable, Status: status, Reason: string(d.ActionReason), Message: BackupPrinter(b).Print(d.ActionMessage),
+		ObservedGeneration: b.Generation,
 	})
 	if err := a.PatchStatus(ctx, b, marked); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("mark EtcdBackup %q: %w", d.Backup, err)

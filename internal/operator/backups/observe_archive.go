@@ -2,7 +2,6 @@ package backups
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -15,7 +14,9 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/storeref"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/archiveplan"
 	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -83,23 +84,25 @@ func (o Observer) findExclusivePVC(ctx context.Context, store *v1alpha1.EtcdBack
 	return name, nil
 }
 
-// ArchivingCondition returns the condition Archiving of a schedule without its time and generation, or zero.
-func ArchivingCondition(s *v1alpha1.EtcdBackupSchedule) metav1.Condition {
+// ArchivingCondition returns the condition Archiving of a schedule, or zero.
+func ArchivingCondition(s *v1alpha1.EtcdBackupSchedule) archiveplan.Condition {
 	c := ptr.Deref(meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionArchiving), metav1.Condition{})
-	return metav1.Condition{Type: c.Type, Status: c.Status, Reason: c.Reason, Message: c.Message}
+	return archiveplan.Condition{
+		Status: c.Status, Reason: reason.Reason(c.Reason), Message: diagnosis.Read(s.Status.Conditions, s.Status.Diagnoses, v1alpha1.ConditionArchiving),
+	}
 }
 
 // summarizeArchive returns the arguments of scheduleplan.Health.WithArchive for the schedule that archives c.
-func summarizeArchive(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) (scheduleplan.HealthState, string) {
+func summarizeArchive(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) (scheduleplan.HealthState, message.Message) {
 	switch condition := ArchivingCondition(s); {
 	case s.Spec.Suspend || c.Spec.Hibernated || c.Status.Record.Fence != "":
-		return scheduleplan.HealthRecent, "The archive is paused."
+		return scheduleplan.HealthRecent, message.New("The archive is paused")
 	case condition.Status == metav1.ConditionTrue:
-		return scheduleplan.HealthRecent, fmt.Sprintf("EtcdBackupSchedule %q archives every write.", s.Name)
-	case archiveplan.IsFault(condition):
-		return scheduleplan.HealthArchiveBroken, fmt.Sprintf("The archive of EtcdBackupSchedule %q does not work. %s", s.Name, condition.Message)
+		return scheduleplan.HealthRecent, message.Newf("EtcdBackupSchedule %q archives every write.", s.Name)
+	case condition.IsFault():
+		return scheduleplan.HealthArchiveBroken, message.Newf("The archive of EtcdBackupSchedule %q does not work", s.Name).Join(condition.Message)
 	}
-	return scheduleplan.HealthArchiveStarting, fmt.Sprintf("The archive of EtcdBackupSchedule %q is starting.", s.Name)
+	return scheduleplan.HealthArchiveStarting, message.Newf("The archive of EtcdBackupSchedule %q is starting.", s.Name)
 }
 
 // MayExpireArchive reports whether a store check that starts now may delete segments. Without any spec.archive, each schedule

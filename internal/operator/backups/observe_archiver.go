@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -16,6 +15,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -36,10 +36,12 @@ func (o Observer) observeArchiverJob(ctx context.Context, s *v1alpha1.EtcdBackup
 	}
 	job, status, err := o.ObserveJob(ctx, s, out.Name)
 	if job == nil {
-		out.CreateError = status.PodProblem // A Job with another owner may have the name.
+		if status.PodProblem != "" { // A Job with another owner has the name.
+			out.CreateError = message.New("The archiver's Job cannot be created: "+message.Clause(status.PodProblem), status.Advice...)
+		}
 		return err
 	}
-	res.Job, out.Created, out.Problem = job, job.CreationTimestamp.Time, strings.TrimSuffix(status.PodProblem, ".")
+	res.Job, out.Created, out.Problem, out.Advice = job, job.CreationTimestamp.Time, message.Clause(status.PodProblem), status.Advice
 	out.Ended = status.State != state.JobRunning || status.Attempts > 0 && job.Status.Active == 0
 	if out.Ended && status.Failure.Reported { // A pod that was deleted is no problem.
 		out.Problem = status.Failure.Text

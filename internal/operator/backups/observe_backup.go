@@ -10,6 +10,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/storeref"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
@@ -62,7 +64,7 @@ func (o Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*B
 	res.Observation = backupplan.Observation{
 		Name: b.Name, WithoutQuorum: b.Spec.WithoutQuorum, Deleting: b.DeletionTimestamp != nil, DeleteData: deleteData,
 		Started: b.Status.StartTime != nil || saveJob != nil, MaybePartlyDeleted: b.Status.Record.MaybePartlyDeleted,
-		Outcome: observe.RecordedOutcome(b), Location: resource.BackupLocation(b, store, manifest),
+		Outcome: observe.RecordedOutcome(b), Location: resource.BackupLocation(b, store, manifest), StoreName: storeref.OfBackup(b, cluster),
 		Cluster: src.summary, ReplacedByRestore: findReplacingRestore(b, cluster), SaveJob: saveStatus, EraseJob: eraseStatus,
 	}
 	res.Copy = o.observeCopy(ctx, res)
@@ -111,10 +113,7 @@ func (o Observer) observeBackupInputs(ctx context.Context, b *v1alpha1.EtcdBacku
 	if problem == nil && (saves || erases) {
 		problem, err = o.CheckWritable(ctx, res.Store, res.Cluster)
 	}
-	if problem != nil {
-		obs.StoreReason, obs.StoreProblem = problem.Reason, problem.Message
-	}
-	if problem != nil || err != nil || !finds && !erases && !saves {
+	if obs.StoreProblem = problem; problem != nil || err != nil || !finds && !erases && !saves {
 		return err
 	}
 	return o.observeJobInputs(ctx, b, res, saves)
@@ -123,15 +122,15 @@ func (o Observer) observeBackupInputs(ctx context.Context, b *v1alpha1.EtcdBacku
 // observeJobInputs records in res whether the PVC, the Secrets and the ServiceAccount of the backup's next Job are usable.
 func (o Observer) observeJobInputs(ctx context.Context, b *v1alpha1.EtcdBackup, res *BackupResult, saves bool) (err error) {
 	obs, store := &res.Observation, res.Store.Spec
-	if obs.MissingStoreVolume, obs.StoreVolumeOwner, err = o.CheckStoreVolume(ctx, b.Namespace, store); err != nil {
+	if obs.VolumeProblem, err = o.CheckStoreVolume(ctx, b.Namespace, store); err != nil {
 		return err
 	}
-	if saves && res.secretProblem != "" {
-		obs.MissingPrerequisite = res.secretProblem
+	if saves && res.secretProblem != nil {
+		obs.SecretProblem = res.secretProblem
 		return nil
 	}
 	needs := observe.KeyNeeds{Write: saves, Decrypt: saves && (!observe.HasOfflineIdentities(store) || b.Spec.Verification == v1alpha1.VerificationRestore)}
-	_, obs.MissingPrerequisite, err = o.CheckJobPrerequisites(ctx, b.Namespace, store, new(resource.JobDefaults(res.Cluster, b)), needs)
+	_, obs.SecretProblem, err = o.CheckJobPrerequisites(ctx, b.Namespace, store, new(resource.JobDefaults(res.Cluster, b)), needs)
 	return err
 }
 
@@ -167,8 +166,8 @@ func summarizeCluster(name string, c *v1alpha1.EtcdCluster) backupplan.Cluster {
 	}
 	out.Found, out.Formed, out.Hibernated, out.Fenced = true, c.Status.ClusterID != "", c.Spec.Hibernated, c.Status.Record.Fence != ""
 	if quorum := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable); quorum != nil {
-		out.HasQuorum, out.QuorumMessage = quorum.Status == metav1.ConditionTrue, quorum.Message
-		out.QuorumUnknown = quorum.Status == metav1.ConditionUnknown
+		out.HasQuorum, out.QuorumUnknown = quorum.Status == metav1.ConditionTrue, quorum.Status == metav1.ConditionUnknown
+		out.QuorumMessage = diagnosis.Read(c.Status.Conditions, c.Status.Diagnoses, quorum.Type).Explanation()
 	}
 	return out
 }

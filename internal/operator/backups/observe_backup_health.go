@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -11,6 +12,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/storeref"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -71,7 +74,8 @@ func (o Observer) evaluateBackupHealth(
 	health := o.checkStorePVC(ctx, scheduleplan.HealthOf(clusterBackups, sources, summary, o.Now()), backups.Items)
 	if storeref.OfRecovery(c) == "" {
 		if c != nil && c.Spec.Bootstrap != nil {
-			health = health.WithoutRecovery(c.Spec.Bootstrap.Copy)
+			health = health.WithoutRecovery(c.Spec.Bootstrap.Copy,
+				advice.RecoverNewestBackup.With("store", cmp.Or(findOwnStore(c, schedules), c.Spec.StoreName)).If(c.Spec.Bootstrap.Restore != nil))
 		}
 		return health, nil
 	}
@@ -95,11 +99,11 @@ func (o Observer) checkStorePVC(ctx context.Context, h scheduleplan.Health, back
 		pvc := &corev1.PersistentVolumeClaim{}
 		switch err := o.Live.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: name}, pvc); {
 		case apierrors.IsNotFound(err):
-			h.State, h.Message = scheduleplan.HealthMissing, fmt.Sprintf("PVC %q with the last verified backup, EtcdBackup %q, does not exist any more. "+
-				"Create it again, and make another backup.", name, b.Name)
+			h.State, h.Message = scheduleplan.HealthMissing, message.Newf("PVC %q with the last verified backup, EtcdBackup %q, does not exist any more", name, b.Name).
+				Advise(advice.CreateStorePVC.With("pvc", name), advice.MakeNewBackup.With("store", b.Status.StoreName))
 		case err == nil && pvc.DeletionTimestamp != nil:
-			h.State, h.Message = scheduleplan.HealthMissing, fmt.Sprintf(`PVC %q with the last verified backup, EtcdBackup %q, is being deleted. `+
-				`To keep its data, run now: kubectl patch pv %s -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`, name, b.Name, pvc.Spec.VolumeName)
+			h.State, h.Message = scheduleplan.HealthMissing, message.Newf("PVC %q with the last verified backup, EtcdBackup %q, is being deleted", name, b.Name).
+				Advise(advice.RetainStoreVolume.With("volume", pvc.Spec.VolumeName))
 		}
 	}
 	return h

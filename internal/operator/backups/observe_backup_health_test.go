@@ -14,7 +14,7 @@ func TestBackupsDuringARestore(t *testing.T) {
 	c := &v1alpha1.EtcdCluster{}
 	c.Status.Record.Restore = &v1alpha1.RestoreRecord{Source: v1alpha1.RestoreSourceBackup}
 	health, err := newTestObserver().ObserveHealth(t.Context(), c)
-	if err != nil || !strings.Contains(health.Message, "no verified backup since the restore") {
+	if err != nil || !strings.Contains(health.Message.String(), "no verified backup since the restore") {
 		t.Errorf("got %+v, %v", health, err)
 	}
 }

@@ -37,7 +37,7 @@ func (o Observer) observeBackupOrigin(ctx context.Context, b *v1alpha1.EtcdBacku
 		return nil
 	}
 	_, err := observe.GetIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackupSchedule, b.Namespace, name, s)
-	obs.Scheduled, obs.TooLate = true, o.Now().Sub(slot) > scheduleplan.MaxStartDelay+durationOrDefault(s.Spec.Jitter, 0)
+	obs.Schedule, obs.TooLate = name, o.Now().Sub(slot) > scheduleplan.MaxStartDelay+durationOrDefault(s.Spec.Jitter, 0)
 	return err
 }
 
@@ -71,10 +71,7 @@ func mayBeOtherLineage(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) bool {
 // findFormerLineages returns the lineages in the schedule's store that the cluster does not continue, unless the user
 // has acknowledged them, or has excluded them from the bootstrap. c may be nil.
 func findFormerLineages(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, stored []v1alpha1.StoredLineage) (former []scheduleplan.Lineage) {
-	var excluded []string
-	if c != nil && c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Restore != nil {
-		excluded = c.Spec.Bootstrap.Restore.Exclude
-	}
+	excluded := listExcluded(c)
 	for _, l := range stored {
 		isForeign := l.Relation != "" || isOtherLineage(c, l.ID, l.Timeline)
 		if isForeign && !slices.Contains(s.Spec.AcknowledgedLineages, l.ID) && !slices.Contains(excluded, l.Timeline) {
@@ -85,6 +82,14 @@ func findFormerLineages(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster,
 		}
 	}
 	return former
+}
+
+// listExcluded returns spec.bootstrap.restore.exclude. c may be nil.
+func listExcluded(c *v1alpha1.EtcdCluster) []string {
+	if c == nil || c.Spec.Bootstrap == nil || c.Spec.Bootstrap.Restore == nil {
+		return nil
+	}
+	return c.Spec.Bootstrap.Restore.Exclude
 }
 
 // isUnconfirmed reports whether b is inherited, and its data has not been found in the store.

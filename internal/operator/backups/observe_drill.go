@@ -11,6 +11,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/storeref"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/drillplan"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/objectcache"
@@ -42,8 +44,11 @@ func (o Observer) ObserveDrill(ctx context.Context, s *v1alpha1.EtcdBackupSchedu
 		obs.Cluster.NotReady = !c.Spec.Hibernated && !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionReady)
 	}
 	res.ObservedSpec = observeDrillSpec(obs, s, o.Now())
-	if store := scheduleResult.Store; obs.Enabled && store != nil && observe.HasOfflineIdentities(store.Spec) {
-		obs.SpecError = fmt.Sprintf("drill needs a private key, and EtcdBackupStore %q has encryption.offlineIdentities", store.Name)
+	if store := scheduleResult.Store; obs.Enabled && store != nil {
+		if obs.StoreName = store.Name; observe.HasOfflineIdentities(store.Spec) {
+			obs.SpecError = message.Newf("spec.drill needs a private key, and EtcdBackupStore %q has encryption.offlineIdentities", store.Name).
+				Advise(advice.RemoveDrill.With("schedule", s.Name))
+		}
 	}
 	for _, b := range scheduleResult.clusterBackups {
 		if b.DeletingSince.IsZero() && b.Store == storeref.URL(scheduleResult.Store) {
@@ -89,8 +94,8 @@ func observeDrillSpec(obs *drillplan.Observation, s *v1alpha1.EtcdBackupSchedule
 	obs.Drill = timetable.Spec{Schedule: s.Name, UID: string(s.UID), Suspended: s.Spec.Suspend, Jitter: durationOrDefault(s.Spec.Jitter, 0)}
 	slots, err := parseDrillSlots(s)
 	if err != nil {
-		obs.SpecError = "drill." + err.Error()
-		return timetable.ObservedSpec{Slots: obs.SpecError, Suspended: s.Spec.Suspend, Since: now.Truncate(time.Second)}
+		obs.SpecError = describeParseError(s, err, true)
+		return timetable.ObservedSpec{Slots: "drill." + err.Error(), Suspended: s.Spec.Suspend, Since: now.Truncate(time.Second)}
 	}
 	obs.Drill.Slots = slots
 	observedSpec := timetable.ObservedSpec{Slots: slots.String(), Suspended: s.Spec.Suspend, Since: now.Truncate(time.Second)}

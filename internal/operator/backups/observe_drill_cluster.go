@@ -17,7 +17,9 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/backups/drillplan"
@@ -53,38 +55,35 @@ func (o Observer) observeDrillCluster(ctx context.Context, c *v1alpha1.EtcdClust
 	return progress, err
 }
 
-// clusterWaitMessage returns the message of the Stalled condition if that is true, and otherwise the message of the
-// Ready condition.
+// clusterWaitMessage returns the cause in the Stalled condition if that is true, and otherwise in the Ready condition. Their advice
+// is of no use, because the cluster is deleted when the drill ends.
 func clusterWaitMessage(c *v1alpha1.EtcdCluster) string {
-	stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
-	if stalled != nil && stalled.Status == metav1.ConditionTrue {
-		return stalled.Message
+	conditionType := v1alpha1.ConditionReady
+	if meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionStalled) {
+		conditionType = v1alpha1.ConditionStalled
 	}
-	if ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady); ready != nil {
-		return ready.Message
-	}
-	return ""
+	return diagnosis.Read(c.Status.Conditions, c.Status.Diagnoses, conditionType).Explanation()
 }
 
 // observeDrillFailure returns a message if the drill cluster can never form: its Job has failed permanently, or its
-// backup is missing or unreadable. It returns "" for all other problems, which may still resolve.
-func (o Observer) observeDrillFailure(ctx context.Context, c *v1alpha1.EtcdCluster) (string, error) {
+// backup is missing or unreadable. It is empty for all other problems, which may still resolve.
+func (o Observer) observeDrillFailure(ctx context.Context, c *v1alpha1.EtcdCluster) (none message.Message, _ error) {
 	_, job, err := o.ObserveJob(ctx, c, resource.SendJobName(c))
 	if err != nil {
-		return "", err
+		return none, err
 	}
 	if job.State == state.JobFailed || backupformat.Reason(job.Failure.Reason).IsPermanentForRestore() {
-		return job.Failure.Text + ".", nil
+		return message.New("The Job reports: "+message.Clause(job.Failure.Text), job.Advice...), nil
 	}
 	stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
 	if stalled == nil || stalled.Status != metav1.ConditionTrue {
-		return "", nil
+		return none, nil
 	}
 	switch reason.Reason(stalled.Reason) {
 	case reason.BackupMissing, reason.IncompatibleVersion:
-		return stalled.Message, nil
+		return message.New(clusterWaitMessage(c)), nil
 	}
-	return "", nil
+	return none, nil
 }
 
 // observeDrillData returns the key hashes of a serving drill cluster, and the values that its backup expects. If the

@@ -19,7 +19,7 @@ import (
 func (o Observer) observeRecovery(
 	ctx context.Context, c *v1alpha1.EtcdCluster, schedules []v1alpha1.EtcdBackupSchedule, backups []v1alpha1.EtcdBackup,
 ) (scheduleplan.Recovery, error) {
-	r := scheduleplan.Recovery{Store: storeref.OfRecovery(c), NamesOneBackup: backuppod.SelectForBootstrap(c).IsNamed()}
+	r := scheduleplan.Recovery{Store: storeref.OfRecovery(c), NamesOneBackup: backuppod.SelectForBootstrap(c).IsNamed(), OwnStore: findOwnStore(c, schedules)}
 	store, _, err := o.GetStore(ctx, c.Namespace, r.Store)
 	r.NamesOtherData = !observe.SelectsOwnNewestBackup(c, *c.Spec.Bootstrap.Restore)
 	if store == nil {
@@ -28,7 +28,11 @@ func (o Observer) observeRecovery(
 	r.StoreFound, r.ReadOnly, r.HasBackup = true, store.Spec.ReadOnly, findNewestInStore(backups, c, store) != ""
 	for i := range schedules {
 		s := &schedules[i]
-		if s.Spec.Suspend || !resource.ChecksRecovery(s, c) {
+		if !resource.ChecksRecovery(s, c) {
+			continue
+		}
+		if s.Spec.Suspend {
+			r.SuspendedSchedule = s.Name
 			continue
 		}
 		r.Scheduled = true
@@ -37,6 +41,17 @@ func (o Observer) observeRecovery(
 		}
 	}
 	return r, nil
+}
+
+// findOwnStore returns a store that an active schedule writes to, or "". It prefers that of the cluster, because a change of
+// spec.storeName would move the schedules that inherit it.
+func findOwnStore(c *v1alpha1.EtcdCluster, schedules []v1alpha1.EtcdBackupSchedule) (found string) {
+	for _, s := range schedules {
+		if name := storeref.Name(s.Spec.StoreName, c); !s.Spec.Suspend && (found == "" || name == c.Spec.StoreName) {
+			found = name
+		}
+	}
+	return found
 }
 
 // recoveryScope identifies the settings for which the check of a recovery holds. A later backup or a changed Secret starts another

@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -16,6 +17,9 @@ import (
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/backup/retention"
 	"github.com/quorate/quorate/internal/backup/storeref"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
@@ -60,13 +64,13 @@ func (s *ScheduleResult) ApplyDecision(d scheduleplan.Decision, now time.Time) {
 // Health returns the health of the schedule's backups, given its current decision.
 func (s *ScheduleResult) Health(d scheduleplan.Decision, now time.Time) scheduleplan.Health {
 	healthSource, c := s.healthSource, s.Observation.Cluster
-	healthSource.NextRun, healthSource.DrillFailure = d.NextRun, "" // A schedule reports drills in a separate condition.
-	healthSource.Blocker = ""
+	healthSource.NextRun, healthSource.DrillFailure = d.NextRun, message.Message{} // A schedule reports drills in a separate condition.
+	healthSource.Blocker = message.Message{}
 	if scheduleplan.BlocksBackups(d.Reason) {
 		healthSource.Blocker = d.Message
 	}
 	if !c.Found {
-		healthSource.IdleCause = "has no cluster to back up"
+		healthSource.IdleCause, healthSource.IdleAdvice = "has no cluster to back up", nil
 	}
 	return scheduleplan.HealthOf(s.clusterBackups, []scheduleplan.Source{healthSource}, c, now)
 }
@@ -133,9 +137,7 @@ func (o Observer) observeScheduleStore(
 	}
 	job := resource.JobDefaults(cluster, slices.Collect(maps.Values(res.Backups))...)
 	secrets, problem, err := o.CheckStoreInputs(ctx, store, &job)
-	if res.secretProblem != "" {
-		problem = &state.Problem{Reason: reason.SecretInvalid, Message: res.secretProblem}
-	}
+	problem = cmp.Or(res.secretProblem, problem)
 	if obs.TemplateProblem = toSeriesProblem(problem); problem != nil || err != nil || !obs.Cluster.Formed {
 		return nil, err
 	}
@@ -166,7 +168,7 @@ func toSeriesProblem(p *state.Problem) *scheduleplan.Problem {
 	if p == nil {
 		return nil
 	}
-	return &scheduleplan.Problem{Reason: p.Reason, Message: p.Message}
+	return &scheduleplan.Problem{Reason: p.Reason, Message: message.New(p.Message, p.Advice...)}
 }
 
 // getCluster returns the named EtcdCluster, or nil if it does not exist.
@@ -178,14 +180,25 @@ func (o Observer) getCluster(ctx context.Context, namespace, name string) (*v1al
 	return cluster, nil
 }
 
-// parseBackupSlots parses the cron expression and time zone of a schedule. If they are invalid, it returns nil and the
-// error text.
-func parseBackupSlots(s *v1alpha1.EtcdBackupSchedule) (slots *timetable.Cron, parseError string) {
+// parseBackupSlots parses the cron expression and time zone of a schedule. If they are invalid, it returns nil and a
+// message.
+func parseBackupSlots(s *v1alpha1.EtcdBackupSchedule) (slots *timetable.Cron, parseError message.Message) {
 	slots, err := timetable.Parse(s.Spec.Schedule, s.Spec.TimeZone)
 	if err != nil {
-		return nil, err.Error()
+		return nil, describeParseError(s, err, false)
 	}
-	return slots, ""
+	return slots, message.Message{}
+}
+
+// describeParseError returns the message for an error of timetable.Parse, with a patch of the invalid field.
+func describeParseError(s *v1alpha1.EtcdBackupSchedule, err error, isDrill bool) message.Message {
+	path, correct := "spec.", advice.CorrectSchedule.With("schedule", s.Name, "zone", "", "drillCron", "")
+	if _, zoneErr := timetable.Parse("@daily", s.Spec.TimeZone); zoneErr != nil {
+		correct = advice.CorrectSchedule.With("schedule", s.Name, "cron", "", "drillCron", "")
+	} else if isDrill {
+		path, correct = "spec.drill.", advice.CorrectSchedule.With("schedule", s.Name, "cron", "", "zone", "")
+	}
+	return message.New(path+err.Error(), correct)
 }
 
 // currentObservedSpec returns the backup timing that is in effect. An invalid schedule is recorded too, so that its
@@ -230,7 +243,7 @@ func durationOrDefault(d *v1alpha1.Duration, defaultValue time.Duration) time.Du
 
 // summarizeBackup returns the facts about a backup that scheduling, retention and backup health need.
 func summarizeBackup(b *v1alpha1.EtcdBackup, now time.Time) scheduleplan.Backup {
-	summary := scheduleplan.Backup{RetainData: b.Spec.WhenExpired != v1alpha1.ExpiryDelete, Store: b.Status.StoreURL}
+	summary := scheduleplan.Backup{RetainData: b.Spec.WhenExpired != v1alpha1.ExpiryDelete, Store: b.Status.StoreURL, StoreName: b.Status.StoreName}
 	summary.Name, summary.Created, summary.State = b.Name, b.CreationTimestamp.Time, retention.Running
 	if t := b.Status.StartTime; t != nil {
 		summary.Created = t.Time
@@ -246,12 +259,10 @@ func summarizeBackup(b *v1alpha1.EtcdBackup, now time.Time) scheduleplan.Backup 
 			summary.State = retention.Missing
 		}
 	case backupplan.OutcomeFailed:
-		summary.State, summary.Failure = retention.Failed, meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionFailed).Message
+		summary.State, summary.Failure = retention.Failed, diagnosis.Read(b.Status.Conditions, b.Status.Diagnoses, v1alpha1.ConditionFailed)
 	default:
 		summary.WaitReason = backupWaitReason(b)
-		if c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionStalled); c != nil {
-			summary.Blocker = c.Message
-		}
+		summary.Blocker = diagnosis.Read(b.Status.Conditions, b.Status.Diagnoses, v1alpha1.ConditionStalled)
 	}
 	return summary
 }
@@ -310,17 +321,18 @@ func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, 
 	if t := s.Status.NextScheduleTime; t != nil {
 		summary.NextRun = t.Time
 	}
-	if last := s.Status.LastDrill; s.Spec.Drill != nil && last != nil && meta.IsStatusConditionFalse(s.Status.Conditions, v1alpha1.ConditionDrillSucceeded) {
-		summary.DrillFailure = last.Message
+	if s.Spec.Drill != nil && meta.IsStatusConditionFalse(s.Status.Conditions, v1alpha1.ConditionDrillSucceeded) {
+		summary.DrillFailure = diagnosis.Read(s.Status.Conditions, s.Status.Diagnoses, v1alpha1.ConditionDrillSucceeded)
 	}
 	summary.Blocker, summary.UnreadableCount = ScheduleBlocker(s), int(s.Status.UnreadableBackups)
 	summary.CheckFailure, summary.CheckedAt = findCheckFailure(s), ptr.Deref(s.Status.LastStoreCheckTime, metav1.Time{}).Time
 	summary.FormerLineages = findFormerLineages(s, c, s.Status.StoredLineages)
+	summary.Acknowledged, summary.Excluded = s.Spec.AcknowledgedLineages, listExcluded(c)
 	switch {
-	case parseError != "":
-		summary.IdleCause = "cannot be used: spec." + parseError
+	case !parseError.IsEmpty():
+		summary.IdleCause, summary.IdleAdvice = "cannot be used. "+parseError.Explanation(), parseError.Advice
 	case s.Spec.Suspend:
-		summary.IdleCause = "is suspended"
+		summary.IdleCause, summary.IdleAdvice = "is suspended", []advice.Advice{advice.ResumeSchedule.With("schedule", s.Name)}
 	default:
 		summary.Slots = slots
 		summary.Offset = timetable.Offset(string(s.UID), scheduleSpec(s, slots).Jitter)
@@ -328,10 +340,10 @@ func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, 
 	return summary
 }
 
-// ScheduleBlocker returns the message with which a schedule reports that it cannot make backups, or "".
-func ScheduleBlocker(s *v1alpha1.EtcdBackupSchedule) string {
+// ScheduleBlocker returns the message with which a schedule reports that it cannot make backups, or an empty one.
+func ScheduleBlocker(s *v1alpha1.EtcdBackupSchedule) message.Message {
 	if c := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionScheduled); c != nil && scheduleplan.BlocksBackups(reason.Reason(c.Reason)) {
-		return c.Message
+		return diagnosis.Read(s.Status.Conditions, s.Status.Diagnoses, c.Type)
 	}
-	return ""
+	return message.Message{}
 }

@@ -3,7 +3,6 @@ package backups
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"math"
 	"path"
 	"slices"
@@ -19,6 +18,8 @@ import (
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -35,7 +36,7 @@ func (o Observer) observeStoreCheck(ctx context.Context, s *v1alpha1.EtcdBackupS
 		check.LastRecordedStart = t.Time
 	}
 	check.ScopeChanged = s.Status.Record.LastStoreCheckScope != res.CheckScope
-	check.LastFailed = findCheckFailure(s) != ""
+	check.LastFailed = !findCheckFailure(s).IsEmpty()
 	if jobStatus.State != "" && job == nil {
 		check.OtherActiveBackups = append(check.OtherActiveBackups, resource.StoreCheckJobName(s.Name)) // A Job with a different owner has this name.
 	}
@@ -50,25 +51,26 @@ func (o Observer) observeStoreCheck(ctx context.Context, s *v1alpha1.EtcdBackupS
 	case jobStatus.Result != nil:
 		res.addCheckFindings(s, jobStatus.Result)
 	case check.Finished:
-		check.Failure = fmt.Sprintf("%s: %s.", cmp.Or(jobStatus.Failure.Reason, reason.Failed), jobStatus.Failure.Text)
+		check.Failure = message.Newf("The store could not be checked (%s): %s", cmp.Or(jobStatus.Failure.Reason, reason.Failed),
+			message.Clause(jobStatus.Failure.Text)).Advise(jobStatus.Advice...)
 	}
 	inputsChanged := jobStatus.LacksFormerImage || res.CheckScope != res.Checked.Record.LastStoreCheckScope
 	check.Outdated = !check.Finished && jobStatus.PodProblem != "" && res.CheckScope != "" && inputsChanged
 	if check.Finished && check.StartedAt.After(check.LastRecordedStart) {
-		res.healthSource.CheckFailure, res.healthSource.CheckedAt, res.healthSource.UnreadableCount = "", check.StartedAt, check.UnreadableCount
-		if check.Failure != "" {
+		res.healthSource.CheckFailure, res.healthSource.CheckedAt, res.healthSource.UnreadableCount = message.Message{}, check.StartedAt, check.UnreadableCount
+		if !check.Failure.IsEmpty() {
 			_, res.healthSource.CheckFailure = check.Summary()
 		}
 	}
 	return nil
 }
 
-// findCheckFailure returns the message of the schedule's last store check if that failed, or "".
-func findCheckFailure(s *v1alpha1.EtcdBackupSchedule) string {
+// findCheckFailure returns the message of the schedule's last store check if that failed, or an empty one.
+func findCheckFailure(s *v1alpha1.EtcdBackupSchedule) message.Message {
 	if c := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionStoreChecked); c != nil && c.Reason == string(reason.StoreCheckFailed) {
-		return c.Message
+		return diagnosis.Read(s.Status.Conditions, s.Status.Diagnoses, c.Type)
 	}
-	return ""
+	return message.Message{}
 }
 
 // addCheckFindings stores the result of a successful store check.

@@ -13,7 +13,7 @@ import (
 func TestStoreCheckReportsUnknownFormat(t *testing.T) {
 	res := &ScheduleResult{StoreCheck: &batchv1.Job{}}
 	res.addCheckFindings(&v1alpha1.EtcdBackupSchedule{}, &backupformat.Result{UnknownFormat: 1, UnknownSegments: 2})
-	if _, message := res.Observation.StoreCheck.Summary(); !strings.Contains(message, "delete 3 of") || !strings.Contains(message, "Upgrade Quorate") {
-		t.Errorf("the message is %q", message)
+	if _, m := res.Observation.StoreCheck.Summary(); !strings.Contains(m.String(), "delete 3 of") || !strings.Contains(m.String(), "Upgrade Quorate") {
+		t.Errorf("the message is %q", m)
 	}
 }

@@ -9,7 +9,9 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
+	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/internal/operator/status"
 )
@@ -18,7 +20,11 @@ import (
 func ForBackup(
 	b *v1alpha1.EtcdBackup, o backupplan.Observation, d backupplan.Decision, operator string, jobCreatedAt, now metav1.Time,
 ) v1alpha1.EtcdBackupStatus {
-	s := *b.Status.DeepCopy()
+	s, printer := *b.Status.DeepCopy(), BackupPrinter(b)
+	// The schedule sets this condition with a patch. It leaves status.diagnoses alone, because this controller could not remove its entries.
+	if c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionAvailable); c != nil && c.Status == metav1.ConditionFalse {
+		c.Message = printer.Print(scheduleplan.DescribeMissingData(b.Name))
+	}
 	if !d.IsAboutDeletion() {
 		meta.RemoveStatusCondition(&s.Conditions, v1alpha1.ConditionDataDeleted)
 	}
@@ -26,6 +32,7 @@ func ForBackup(
 		if o.Outcome != "" && !o.Deleting {
 			s.ObservedGeneration, s.Conditions = b.Generation, finishedBackupConditions(s.Conditions, o.Outcome, now)
 		}
+		s.Diagnoses = printer.Diagnoses(s.Conditions)
 		return s
 	}
 	s.ObservedGeneration, s.Operator, s.Record.MaybePartlyDeleted = b.Generation, operator, o.MaybePartlyDeletedAfter(d)
@@ -34,7 +41,7 @@ func ForBackup(
 	}
 	setFromDecision := func(conditionType string, isTrue bool) {
 		status.SetCondition(&s.Conditions, metav1.Condition{
-			Type: conditionType, Status: status.ConditionStatus(isTrue), Reason: string(d.Reason), Message: d.Message,
+			Type: conditionType, Status: status.ConditionStatus(isTrue), Reason: string(d.Reason), Message: printer.Print(d.Message),
 		}, b.Generation, now)
 	}
 	if d.IsAboutDeletion() {
@@ -51,7 +58,13 @@ func ForBackup(
 	case backupplan.OutcomeFailed:
 		s.CompletionTime = nil // The backup may have been complete before.
 	}
+	s.Diagnoses = printer.Diagnoses(s.Conditions)
 	return s
+}
+
+// BackupPrinter returns the printer for the conditions and the Events of an EtcdBackup.
+func BackupPrinter(b *v1alpha1.EtcdBackup) *diagnosis.Printer {
+	return diagnosis.NewPrinter(b.Namespace, b.Spec.SourceName(), b.Status.Diagnoses)
 }
 
 // backupKstatusType returns the condition type to pass to status.WithKstatusCondition.

@@ -3,11 +3,13 @@ package backups
 import (
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/operator/backups/drillplan"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
@@ -45,7 +47,7 @@ func (v DrillView) setDrillFields(out *v1alpha1.EtcdBackupScheduleStatus, now me
 	outcome := v.Performed.Outcome
 	out.LastDrill = &v1alpha1.BackupDrillEnd{
 		BackupDrillRun: *newDrillRun(outcome.Run), CompletionTime: now, VerifiedSegments: outcome.VerifiedSegments,
-		Result: v1alpha1.DrillResult(outcome.Result), Message: bounds.Truncate(outcome.Message, maxDrillMessageLength),
+		Result: v1alpha1.DrillResult(outcome.Result), Message: bounds.Truncate(outcome.Message.Explanation(), maxDrillMessageLength),
 		Duration: durationOrNil(outcome.Duration.Round(time.Second)),
 	}
 }
@@ -54,14 +56,22 @@ func newDrillRun(b drillplan.Run) *v1alpha1.BackupDrillRun {
 	return &v1alpha1.BackupDrillRun{Name: b.Name, Backup: b.Backup, StartTime: metav1.NewTime(b.Started)}
 }
 
-// drillSucceededCondition reports the result of the last drill or, before the first drill, the current decision. It
-// appends a warning that needs the user's attention.
-func drillSucceededCondition(last *v1alpha1.BackupDrillEnd, d drillplan.Decision) metav1.Condition {
-	c := metav1.Condition{Type: v1alpha1.ConditionDrillSucceeded, Status: metav1.ConditionUnknown, Reason: string(d.Reason), Message: d.Message}
-	if last == nil {
+// succeededCondition reports the result of the last drill or, before the first drill, the current decision. The advice for a result
+// is stored only with the condition, so that keeps its message until the next result.
+func (v DrillView) succeededCondition(s *v1alpha1.EtcdBackupScheduleStatus, printer *diagnosis.Printer) metav1.Condition {
+	c, last := metav1.Condition{Type: v1alpha1.ConditionDrillSucceeded, Status: metav1.ConditionUnknown}, s.LastDrill
+	switch previous := meta.FindStatusCondition(s.Conditions, c.Type); {
+	case last == nil:
+		c.Reason, c.Message = string(v.Decision.Reason), printer.Print(v.Decision.Message)
 		return c
+	case v.Performed.Action == drillplan.Record:
+		c.Message = printer.Print(v.Performed.Outcome.Message)
+	case previous != nil:
+		c.Message = previous.Message
+	default:
+		c.Message = last.Message
 	}
-	c.Status, c.Reason, c.Message = metav1.ConditionFalse, "", last.Message
+	c.Status = metav1.ConditionFalse
 	switch last.Result {
 	case v1alpha1.DrillEqual:
 		c.Status, c.Reason = metav1.ConditionTrue, string(reason.DrillEqual)
@@ -73,9 +83,6 @@ func drillSucceededCondition(last *v1alpha1.BackupDrillEnd, d drillplan.Decision
 		c.Reason = string(reason.DrillTimedOut)
 	default:
 		c.Reason = string(reason.DrillFailed)
-	}
-	if d.Warn && d.Action == drillplan.None {
-		c.Message += " " + d.Message
 	}
 	return c
 }

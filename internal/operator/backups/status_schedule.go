@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -9,6 +10,8 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/archiveplan"
 	"github.com/quorate/quorate/internal/operator/backups/drillplan"
 	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
@@ -38,7 +41,7 @@ type ScheduleView struct {
 // ForSchedule returns the status of an EtcdBackupSchedule. Recorded times are kept after the backups that they refer
 // to are deleted.
 func ForSchedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time) v1alpha1.EtcdBackupScheduleStatus {
-	out := *s.Status.DeepCopy()
+	out, printer := *s.Status.DeepCopy(), SchedulePrinter(s)
 	set := func(c metav1.Condition) { status.SetCondition(&out.Conditions, c, s.Generation, now) }
 	out.ObservedGeneration, out.Operator = s.Generation, v.Operator
 	out.Record.ObservedSchedule = &v1alpha1.ObservedSchedule{
@@ -60,9 +63,10 @@ func ForSchedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time
 		out.Record.LastStoreCheckScope, out.StoredLineages = v.Checked.Record.LastStoreCheckScope, v.Checked.StoredLineages
 		out.Recovery, out.UnreadableBackups = v.Checked.Recovery, v.Checked.UnreadableBackups
 		checked := status.ConditionStatus(v.Performed.ActionReason == reason.StoreChecked)
-		set(metav1.Condition{Type: v1alpha1.ConditionStoreChecked, Status: checked, Reason: string(v.Performed.ActionReason), Message: v.Performed.ActionMessage})
+		set(metav1.Condition{Type: v1alpha1.ConditionStoreChecked, Status: checked, Reason: string(v.Performed.ActionReason),
+			Message: printer.Print(v.Performed.ActionMessage)})
 	}
-	if v.Observation.StoreCheck.CreateError != "" { // The last result is outdated, and no other is on its way.
+	if !v.Observation.StoreCheck.CreateError.IsEmpty() { // The last result is outdated, and no other is on its way.
 		out.Recovery = nil
 	}
 	for _, b := range v.Backups {
@@ -71,46 +75,57 @@ func ForSchedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time
 		}
 	}
 	v.Drill.setDrillFields(&out, now)
-	set(status.BackupHealthCondition(v1alpha1.ConditionHealthy, v.Health))
+	set(status.BackupHealthCondition(v1alpha1.ConditionHealthy, v.Health, printer))
 	if v.Drill.Observation.Enabled {
-		set(drillSucceededCondition(out.LastDrill, v.Drill.Decision))
+		set(v.Drill.succeededCondition(&out, printer))
 	} else {
 		meta.RemoveStatusCondition(&out.Conditions, v1alpha1.ConditionDrillSucceeded)
 	}
-	if out.Record.Archive = v.Archive.Status; v.Archive.Condition.Type != "" {
-		set(v.Archive.Condition)
+	out.Record.Archive = v.Archive.Status
+	if c := v.Archive.Condition; c.Reason != "" {
+		set(metav1.Condition{Type: v1alpha1.ConditionArchiving, Status: c.Status, Reason: string(c.Reason), Message: printer.Print(c.Message)})
 	} else {
 		meta.RemoveStatusCondition(&out.Conditions, v1alpha1.ConditionArchiving)
 	}
-	set(v.scheduledCondition(out.Conditions))
+	set(v.scheduledCondition(out.Conditions, printer))
 	out.Conditions = status.WithKstatusCondition(out.Conditions, v.kstatusType(out.Conditions, now), v1alpha1.ConditionScheduled, now)
+	out.Diagnoses = printer.Diagnoses(out.Conditions)
 	return out
+}
+
+// SchedulePrinter returns the printer for the conditions and the Events of an EtcdBackupSchedule.
+func SchedulePrinter(s *v1alpha1.EtcdBackupSchedule) *diagnosis.Printer {
+	return diagnosis.NewPrinter(s.Namespace, s.Spec.SourceName(), s.Status.Diagnoses)
 }
 
 // scheduledCondition summarizes the schedule, because `kubectl get` shows only this reason. It is True only if runs
 // start on time, and backups, drills and the archive have no problem.
-func (v ScheduleView) scheduledCondition(conds []metav1.Condition) metav1.Condition {
-	d := v.Decision
-	c := metav1.Condition{Type: v1alpha1.ConditionScheduled, Status: metav1.ConditionFalse, Reason: string(d.Reason), Message: d.Message}
-	if !d.Scheduled {
-		return c
+func (v ScheduleView) scheduledCondition(conds []metav1.Condition, printer *diagnosis.Printer) metav1.Condition {
+	d, drill := v.Decision, v.Drill.Decision
+	why, problem := v.findProblem(conds, printer)
+	if d.Scheduled && drill.Warn && drill.Action == drillplan.None {
+		why, problem = cmp.Or(why, drill.Reason), problem.Join(drill.Message.AsNote())
+	}
+	return metav1.Condition{
+		Type: v1alpha1.ConditionScheduled, Status: status.ConditionStatus(d.Scheduled && why == ""), Reason: string(cmp.Or(why, d.Reason)),
+		Message: printer.Print(problem.Join(d.Message.AsNote())),
+	}
+}
+
+// findProblem returns the first problem that another condition reports, if runs start on time.
+func (v ScheduleView) findProblem(conds []metav1.Condition, printer *diagnosis.Printer) (reason.Reason, message.Message) {
+	if !v.Decision.Scheduled {
+		return "", message.Message{}
 	}
 	for _, conditionType := range []string{v1alpha1.ConditionHealthy, v1alpha1.ConditionDrillSucceeded} {
-		if failed := meta.FindStatusCondition(conds, conditionType); failed != nil && failed.Status == metav1.ConditionFalse {
-			c.Reason, c.Message = failed.Reason, failed.Message+" "+d.Message
-			return c
+		if c := meta.FindStatusCondition(conds, conditionType); c != nil && c.Status == metav1.ConditionFalse {
+			return reason.Reason(c.Reason), diagnosis.Read(conds, printer.Diagnoses(conds), conditionType)
 		}
 	}
-	if archive := v.Archive.Condition; archiveplan.IsFault(archive) {
-		c.Reason, c.Message = archive.Reason, archive.Message+" "+d.Message
-		return c
+	if archive := v.Archive.Condition; archive.IsFault() {
+		return archive.Reason, archive.Message
 	}
-	if next := v.Drill.Decision; next.Warn && next.Action == drillplan.None {
-		c.Reason, c.Message = string(next.Reason), next.Message+" "+d.Message
-		return c
-	}
-	c.Status = metav1.ConditionTrue
-	return c
+	return "", message.Message{}
 }
 
 // kstatusType returns the condition type to pass to status.WithKstatusCondition. A schedule that is idle because of a

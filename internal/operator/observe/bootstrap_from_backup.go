@@ -95,8 +95,8 @@ func (o *Observer) observeBackupSource(ctx context.Context, c *v1alpha1.EtcdClus
 		if err != nil {
 			return nil, nil, err
 		}
-		if missing != "" {
-			src.MissingInput = &state.Problem{Reason: reason.SecretInvalid, Message: missing + ". The backup is restored once that is fixed."}
+		if missing != nil {
+			src.MissingInput = &state.Problem{Reason: missing.Reason, Message: missing.Message + ". The backup is restored once that is fixed.", Advice: missing.Advice}
 		}
 		src.Location, src.OriginUnchecked, from.SecretsVersion = describeBackupLocation(*from), from.OriginUnchecked, secrets.Version
 	}
@@ -215,7 +215,7 @@ func (req backupRequest) waitForStore(problem *state.Problem) *state.Problem {
 	if problem == nil {
 		return nil
 	}
-	return &state.Problem{Reason: problem.Reason, Message: fmt.Sprintf("%s. %s once that is fixed.", problem.Message, req.startPhrase)}
+	return &state.Problem{Reason: problem.Reason, Message: fmt.Sprintf("%s. %s once that is fixed.", problem.Message, req.startPhrase), Advice: problem.Advice}
 }
 
 // describeBackupLocation formats the location of a backup for messages.

@@ -42,7 +42,7 @@ func TestDefragmentationByTheClock(t *testing.T) {
 			t.Errorf("%q at %s, disabled %t: %+v", c.schedule, c.clock, c.disabled, got)
 		}
 	}
-	for schedule, wantError := range map[string]string{"0 5-3 * * *": "beyond end of range", "0 0 30 2 *": "it never comes true"} {
+	for schedule, wantError := range map[string]string{"0 5-3 * * *": "beyond end of range", "0 0 30 2 *": "it never matches"} {
 		cluster := &v1alpha1.EtcdCluster{}
 		cluster.Spec.Maintenance.Defragmentation.Schedule = schedule
 		if got := desiredDefragmentation(cluster, parseClock("12:00:00")); got.AllowedNow || !strings.Contains(got.ScheduleError, wantError) {

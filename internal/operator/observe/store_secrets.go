@@ -12,9 +12,12 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/stream"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -76,37 +79,52 @@ func (n KeyNeeds) requiredKeys(store v1alpha1.EtcdBackupStoreSpec) map[string][]
 	return groups
 }
 
-// checkStoreSecrets returns a summary of the Secrets that a Job needs, or a message about the first one that is missing or invalid.
-func (o *Observer) checkStoreSecrets(ctx context.Context, namespace string, store v1alpha1.EtcdBackupStoreSpec, needs KeyNeeds) (StoreSecrets, string, error) {
+// checkStoreSecrets returns a summary of the Secrets that a Job needs, or the problem of the first one that is missing or invalid.
+// Nothing else reads them, so that all conclusions come from the same data, with its aliases resolved.
+func (o *Observer) checkStoreSecrets(
+	ctx context.Context, namespace string, store v1alpha1.EtcdBackupStoreSpec, needs KeyNeeds,
+) (StoreSecrets, *state.Problem, error) {
 	required, secrets := needs.requiredKeys(store), map[string]corev1.Secret{}
 	for _, name := range slices.Sorted(maps.Keys(required)) {
 		key := types.NamespacedName{Namespace: namespace, Name: name}
 		if err := o.Secrets.RevalidateOldest(ctx, []types.NamespacedName{key}); err != nil {
-			return StoreSecrets{}, "", err
+			return StoreSecrets{}, nil, err
 		}
 		secret, err := o.Secrets.Get(ctx, key)
 		if err != nil {
-			return StoreSecrets{}, "", err
+			return StoreSecrets{}, nil, err
 		}
 		if secret == nil {
-			return StoreSecrets{}, fmt.Sprintf("There is no Secret %q in this namespace", name), nil
+			return StoreSecrets{}, describeMissingStoreSecret(name, store, required[name]), nil
 		}
 		data, err := backupformat.ResolveAliases(secret.Data)
 		secret = &corev1.Secret{ObjectMeta: secret.ObjectMeta, Data: data}
 		problem := checkSecretKeys(secret, store, required[name])
 		if err != nil {
-			problem = fmt.Sprintf("Secret %q is invalid: %v", name, err)
+			problem = newStoreProblem(reason.SecretInvalid, fmt.Sprintf("Secret %q is invalid: %v", name, err), advice.RemoveStoreSecretKey.With("secret", name))
 		}
-		if problem == "" && needs.Write && needs.Decrypt && store.Encryption != nil && store.Encryption.SecretName == name {
+		if problem == nil && needs.Write && needs.Decrypt && store.Encryption != nil && store.Encryption.SecretName == name {
 			problem = checkKeyPair(secret)
 		}
-		if problem != "" {
+		if problem != nil {
 			o.Secrets.Forget(key)
 			return StoreSecrets{}, problem, nil
 		}
 		secrets[name] = *secret
 	}
-	return summarizeSecrets(store, secrets), "", nil
+	return summarizeSecrets(store, secrets), nil, nil
+}
+
+func describeMissingStoreSecret(name string, store v1alpha1.EtcdBackupStoreSpec, required [][]string) *state.Problem {
+	if scheme, _, _ := strings.Cut(store.URL, "://"); name == store.SecretName {
+		required = slices.Concat(providerKeys[scheme].required, required, [][]string{{"endpoint"}})
+	}
+	var keys []string
+	for _, anyOf := range required {
+		keys = append(keys, anyOf[0])
+	}
+	return newStoreProblem(reason.SecretInvalid, fmt.Sprintf("There is no Secret %q in this namespace", name),
+		advice.CreateStoreSecret.With("secret", name, "keys", strings.Join(keys, ", ")))
 }
 
 func summarizeSecrets(store v1alpha1.EtcdBackupStoreSpec, secrets map[string]corev1.Secret) (s StoreSecrets) {
@@ -125,9 +143,9 @@ func summarizeSecrets(store v1alpha1.EtcdBackupStoreSpec, secrets map[string]cor
 	return s
 }
 
-// checkSecretKeys returns a message if a Secret has an unknown key, or lacks a required one. A misspelled endpoint would
+// checkSecretKeys returns a problem if a Secret has an unknown key, or lacks a required one. A misspelled endpoint would
 // otherwise send the credentials to the cloud provider.
-func checkSecretKeys(secret *corev1.Secret, store v1alpha1.EtcdBackupStoreSpec, required [][]string) string {
+func checkSecretKeys(secret *corev1.Secret, store v1alpha1.EtcdBackupStoreSpec, required [][]string) *state.Problem {
 	scheme, _, _ := strings.Cut(store.URL, "://")
 	provider := providerKeys[scheme]
 	accessKeys := slices.Concat(slices.Concat(provider.required...), provider.optional, connectionKeys)
@@ -139,15 +157,17 @@ func checkSecretKeys(secret *corev1.Secret, store v1alpha1.EtcdBackupStoreSpec, 
 	}
 	for _, key := range slices.Sorted(maps.Keys(secret.Data)) {
 		if !slices.Contains(accessKeys, cmp.Or(backupformat.KeyAliases[key], key)) && !slices.Contains(protectionKeys, key) {
-			return fmt.Sprintf("Secret %q has the unknown key %s: rename or remove it. The known keys are %s", secret.Name, key, strings.Join(expected, ", "))
+			return newStoreProblem(reason.SecretInvalid,
+				fmt.Sprintf("Secret %q has the unknown key %s. The known keys are %s", secret.Name, key, strings.Join(expected, ", ")),
+				advice.RenameStoreSecretKey.With("secret", secret.Name, "key", key), advice.RemoveStoreSecretKey.With("secret", secret.Name, "key", key))
 		}
 	}
 	for _, anyOf := range required {
-		if problem := checkSecretKey(secret, anyOf); problem != "" {
+		if problem := checkSecretKey(secret, anyOf); problem != nil {
 			return problem
 		}
 	}
-	return ""
+	return nil
 }
 
 // maxValidatedKeyBytes bounds the CPU time that a tenant's Secret costs the operator. Only the Job parses larger values.
@@ -161,31 +181,35 @@ var keyValidators = map[string]func([]byte) error{
 	backupformat.KeyPublicKeys: func(text []byte) error { _, err := backupformat.ParsePublicKeys(text); return err },
 }
 
-// checkSecretKey returns a message unless the Secret has a valid value for one of the keys.
-func checkSecretKey(secret *corev1.Secret, anyOf []string) string {
+// checkSecretKey returns a problem unless the Secret has a valid value for one of the keys.
+func checkSecretKey(secret *corev1.Secret, anyOf []string) *state.Problem {
 	i := slices.IndexFunc(anyOf, func(key string) bool { return len(secret.Data[key]) > 0 })
 	if i < 0 {
-		return fmt.Sprintf("Secret %q lacks the key %s", secret.Name, strings.Join(anyOf, " or "))
+		return describeBadKey(secret, anyOf[0], "lacks the key "+strings.Join(anyOf, " or "))
 	}
 	if validate := keyValidators[anyOf[i]]; validate != nil && len(secret.Data[anyOf[i]]) <= maxValidatedKeyBytes {
 		if err := validate(secret.Data[anyOf[i]]); err != nil {
-			return fmt.Sprintf("Secret %q is invalid: %v", secret.Name, err)
+			return describeBadKey(secret, anyOf[i], "is invalid: "+err.Error())
 		}
 	}
-	return ""
+	return nil
 }
 
-// checkKeyPair returns a message if the valid identities of a Secret cannot decrypt what its valid recipients encrypt.
-func checkKeyPair(secret *corev1.Secret) string {
+// checkKeyPair returns a problem if the valid identities of a Secret cannot decrypt what its valid recipients encrypt.
+func checkKeyPair(secret *corev1.Secret) *state.Problem {
 	public, private := secret.Data[backupformat.KeyRecipients], secret.Data[backupformat.KeyIdentities]
 	if max(len(public), len(private)) > maxValidatedKeyBytes {
-		return ""
+		return nil
 	}
 	recipients, _ := stream.ParseRecipients(public)
 	if identities, _ := stream.ParseIdentities(private); !identities.Match(recipients.PublicKeys()) {
-		return fmt.Sprintf("Secret %q is invalid: none of its identities belongs to one of its recipients", secret.Name)
+		return describeBadKey(secret, backupformat.KeyIdentities, "is invalid: none of its identities belongs to one of its recipients")
 	}
-	return ""
+	return nil
+}
+
+func describeBadKey(secret *corev1.Secret, key, fault string) *state.Problem {
+	return newStoreProblem(reason.SecretInvalid, fmt.Sprintf("Secret %q %s", secret.Name, fault), advice.SetStoreSecretKey.With("secret", secret.Name, "key", key))
 }
 
 // hasOnlyLocation reports whether a store's Secret has settings, such as an endpoint, but no credentials. The Job then

@@ -10,7 +10,17 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
+
+func formatStoreProblem(p *state.Problem) string {
+	if p == nil {
+		return ""
+	}
+	return message.New(p.Message, p.Advice...).In(advice.Scope{Namespace: "prod"}).String()
+}
 
 // TestIdentityIsAllowed verifies that an EtcdBackup can use the cloud identity of a named or default ServiceAccount
 // only if that ServiceAccount allows it.
@@ -21,7 +31,7 @@ func TestIdentityIsAllowed(t *testing.T) {
 		}}
 	}
 	credentials, endpointOnly := newSecret("keys", "access-key-id", "secret-access-key", "endpoint"), newSecret("place", "endpoint")
-	const annotateAdvice = "kubectl -n prod annotate serviceaccount default etcd.quorate.dev/backups=true"
+	const annotateAdvice = "kubectl -n prod annotate --overwrite serviceaccount default etcd.quorate.dev/backups=true"
 	for _, c := range []struct {
 		name, url, secret, account, annotation, want string
 	}{
@@ -39,21 +49,21 @@ func TestIdentityIsAllowed(t *testing.T) {
 	} {
 		o := newTestObserver(nil, newServiceAccount("default", c.annotation), credentials, endpointOnly,
 			newSecret("proxy", "https-proxy"), newSecret("encryption", "server-side-encryption"))
-		_, missing, err := o.CheckJobPrerequisites(t.Context(), "prod",
+		_, problem, err := o.CheckJobPrerequisites(t.Context(), "prod",
 			newStore(c.url, c.secret).Spec, &v1alpha1.PodTemplate{ServiceAccountName: c.account}, KeyNeeds{})
-		if err != nil || (c.want == "") != (missing == "") || !strings.Contains(missing, c.want) {
+		if missing := formatStoreProblem(problem); err != nil || (c.want == "") != (missing == "") || !strings.Contains(missing, c.want) {
 			t.Errorf("%s: got %q (%v), want %q", c.name, missing, err, c.want)
 		}
 	}
 }
 
-// TestProvisionerSecret verifies that the AWS variables in a Secret count as the keys that they stand for.
-func TestProvisionerSecret(t *testing.T) {
+// TestSecretAliases verifies that the AWS variables in a Secret count as the keys that they stand for.
+func TestSecretAliases(t *testing.T) {
 	const id, key = "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"
 	check := func(url string, secret *corev1.Secret) (StoreSecrets, string) {
 		secrets, problem, err := newTestObserver(nil, secret).checkStoreSecrets(t.Context(), "prod", newStore(url, "s").Spec, KeyNeeds{})
 		must(t, err)
-		return secrets, problem
+		return secrets, formatStoreProblem(problem)
 	}
 	conflicting := newSecret("s", id, key, "access-key-id")
 	conflicting.Data[id] = []byte("renewed")

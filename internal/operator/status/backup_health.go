@@ -4,12 +4,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 )
 
 // BackupHealthCondition converts the health of backups into a condition of the given type.
-func BackupHealthCondition(conditionType string, h scheduleplan.Health) metav1.Condition {
-	c := metav1.Condition{Type: conditionType, Message: h.Message}
+func BackupHealthCondition(conditionType string, h scheduleplan.Health, printer *diagnosis.Printer) metav1.Condition {
+	c := metav1.Condition{Type: conditionType, Message: printer.Print(h.Message)}
 	switch h.State {
 	case scheduleplan.HealthRecent:
 		c.Status, c.Reason = metav1.ConditionTrue, string(reason.BackupRecent)

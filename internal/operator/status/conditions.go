@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -18,7 +19,8 @@ import (
 func buildConditions(v View, previous []metav1.Condition, now metav1.Time) []metav1.Condition {
 	current := []metav1.Condition{
 		readyCondition(v), quorumAvailableCondition(v), progressingCondition(v), stalledCondition(v, previous),
-		certificatesValidCondition(v), securedCondition(v), membersUpToDateCondition(v), BackupHealthCondition(v1alpha1.ConditionBackupHealthy, v.Backups),
+		certificatesValidCondition(v), securedCondition(v), membersUpToDateCondition(v),
+		BackupHealthCondition(v1alpha1.ConditionBackupHealthy, v.Backups, diagnosis.NewPrinter("", "", nil)),
 	}
 	merged := slices.Clone(previous)
 	if expiring, isTrue := clientCertificateCondition(v); isTrue {

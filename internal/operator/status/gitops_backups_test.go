@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/retention"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/backups/drillplan"
@@ -34,9 +35,9 @@ func TestBackupHealthInTools(t *testing.T) {
 		"running":         {func(o *observation) { o.SaveJob.State = state.JobRunning }, progressing, progressing},
 		"complete":        {func(o *observation) { o.SaveJob = succeeded }, healthy, healthy},
 		"failed":          {func(o *observation) { o.SaveJob.State = state.JobFailed }, degraded, degraded},
-		"invalid Secret":  {func(o *observation) { o.MissingPrerequisite = "no Secret" }, degraded, degraded},
-		"no PVC":          {func(o *observation) { o.MissingStoreVolume = "no PVC" }, degraded, degraded},
-		"member's PVC":    {func(o *observation) { o.StoreVolumeOwner = "demo" }, degraded, degraded},
+		"invalid Secret":  {func(o *observation) { o.SecretProblem = &state.Problem{Reason: reason.SecretInvalid} }, degraded, degraded},
+		"no PVC":          {func(o *observation) { o.VolumeProblem = &state.Problem{Reason: reason.StoreVolumeMissing} }, degraded, degraded},
+		"member's PVC":    {func(o *observation) { o.VolumeProblem = &state.Problem{Reason: reason.MembersVolume} }, degraded, degraded},
 		"no cluster":      {func(o *observation) { o.Cluster.Found = false }, progressing, degraded},
 		"cluster forms":   {func(o *observation) { o.Cluster.Formed = false }, progressing, progressing},
 		"no quorum":       {func(o *observation) { o.Cluster.HasQuorum = false }, progressing, degraded},
@@ -75,7 +76,7 @@ func TestScheduleHealthInTools(t *testing.T) {
 		}
 	}
 	withBadDrill := func(v *view) {
-		v.Drill.Observation = drillplan.Observation{Enabled: true, SpecError: "drill.schedule"}
+		v.Drill.Observation = drillplan.Observation{Enabled: true, SpecError: message.New("spec.drill.schedule")}
 		v.Drill.Decision = drillplan.Next(v.Drill.Observation, firstObserved.Time)
 	}
 	withoutSecret := func(v *view) {
@@ -96,7 +97,7 @@ func TestScheduleHealthInTools(t *testing.T) {
 		"drill failed":    {withDrill(drillplan.Failed), "DrillFailed", degraded, degraded},
 		"invalid drill":   {withBadDrill, "BadDrill", degraded, degraded},
 		"no Secret":       {withoutSecret, "SecretInvalid", degraded, degraded},
-		"invalid spec":    {func(v *view) { v.Observation.SpecError = "timeZone" }, "BadSchedule", degraded, degraded},
+		"invalid spec":    {func(v *view) { v.Observation.SpecError = message.New("spec.timeZone") }, "BadSchedule", degraded, degraded},
 		"suspended":       {func(v *view) { withoutSecret(v); v.Observation.Schedule.Suspended = true }, "Suspended", suspended, suspended},
 		"no cluster":      {func(v *view) { v.Observation.Cluster.Found = false }, "ClusterNotFound", progressing, degraded},
 		"cluster forms":   {func(v *view) { v.Observation.Cluster.Formed = false }, "ClusterNotReady", progressing, progressing},

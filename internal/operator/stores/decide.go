@@ -2,15 +2,17 @@ package stores
 
 import (
 	"cmp"
-	"fmt"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/internal/operator/status"
@@ -40,24 +42,34 @@ type Decision struct {
 	Status v1alpha1.EtcdBackupStoreStatus
 }
 
+// readiness is the Ready condition before it is printed.
+type readiness struct {
+	status  metav1.ConditionStatus
+	reason  reason.Reason
+	message message.Message
+}
+
 // Next returns the next action and the status of an EtcdBackupStore. It is a pure function.
 func Next(o Observation, now metav1.Time) Decision {
 	d := Decision{Status: *o.Store.Status.DeepCopy()}
-	ready := o.decide(&d, now.Time)
+	r := o.decide(&d, now.Time)
+	printer := diagnosis.NewPrinter(o.Store.Namespace, ptr.Deref(o.User.Cluster, v1alpha1.EtcdCluster{}).Name, nil)
+	ready := metav1.Condition{Type: v1alpha1.ConditionReady, Status: r.status, Reason: string(r.reason), Message: printer.Print(r.message)}
 	d.Status.ObservedGeneration, d.Status.PublicKey = o.Store.Generation, o.Secrets.PublicKey
 	d.Status.Conditions = status.StoreConditions(o.Store, ready, now)
+	d.Status.Diagnoses = printer.Diagnoses(d.Status.Conditions)
 	return d
 }
 
 // decide sets the action and the record of the last check, and returns the Ready condition.
-func (o Observation) decide(d *Decision, now time.Time) metav1.Condition {
+func (o Observation) decide(d *Decision, now time.Time) readiness {
 	recorded := meta.FindStatusCondition(o.Store.Status.Conditions, v1alpha1.ConditionReady)
 	inputs := o.Inputs
 	inputs.Settings = cmp.Or(inputs.Settings, d.Status.Record.LastCheckInputs.Settings) // A result stays valid when the last user is deleted.
 	isCurrent := o.Problem == nil && recorded != nil && d.Status.LastCheckTime != nil && d.Status.Record.LastCheckInputs == inputs
-	ready := newReady(metav1.ConditionUnknown, reason.Checking, "A Job checks the store%s.", o.describeUser())
+	ready := readiness{metav1.ConditionUnknown, reason.Checking, message.New("A Job checks the store" + o.describeUser())}
 	if isCurrent {
-		ready = *recorded
+		ready = readiness{recorded.Status, reason.Reason(recorded.Reason), diagnosis.Read(d.Status.Conditions, d.Status.Diagnoses, recorded.Type)}
 	} else {
 		d.Status.Record.LastCheckInputs = v1alpha1.InputHashes{}
 	}
@@ -66,16 +78,18 @@ func (o Observation) decide(d *Decision, now time.Time) metav1.Condition {
 		if o.Job != nil {
 			d.Action = DeleteJob
 		}
-		return newReady(metav1.ConditionFalse, o.Problem.Reason, "%s.", o.Problem.Message)
+		return readiness{metav1.ConditionFalse, o.Problem.Reason, message.New(o.Problem.Message, o.Problem.Advice...)}
 	case o.Job != nil:
 		return o.followJob(d, ready, now)
-	case isCurrent && !o.isCheckDue(ready, d.Status.LastCheckTime.Time, now):
+	case isCurrent && !o.isCheckDue(*recorded, d.Status.LastCheckTime.Time, now):
 	case o.User.Description == "" && !o.Secrets.HasCredentials: // The pod would bind a volume on any node, or use any cloud identity.
 		d.Status.Record.LastCheckInputs = v1alpha1.InputHashes{}
-		return newReady(metav1.ConditionUnknown, reason.NotUsed, "The store is checked once an EtcdCluster, a schedule or a backup names it.")
-	case o.CreateError != "" || o.JobState.PodProblem != "":
-		return newReady(metav1.ConditionFalse, reason.CheckFailed,
-			"The Job that checks the store cannot be created: %s. Fix that; Quorate tries again.", cmp.Or(o.CreateError, o.JobState.PodProblem))
+		return readiness{metav1.ConditionUnknown, reason.NotUsed, message.New("The store is checked once an EtcdCluster, a schedule or a backup names it")}
+	case !o.CreateError.IsEmpty():
+		return readiness{metav1.ConditionFalse, reason.CheckFailed, o.CreateError.Note("Quorate tries again")}
+	case o.JobState.PodProblem != "":
+		return readiness{metav1.ConditionFalse, reason.CheckFailed,
+			message.New("The Job that checks the store cannot be created: "+message.Clause(o.JobState.PodProblem), o.JobState.Advice...)}
 	default:
 		d.Action = CreateJob
 	}
@@ -93,7 +107,7 @@ func (o Observation) isCheckDue(ready metav1.Condition, lastCheck, now time.Time
 }
 
 // followJob records the result of the Job, and deletes the Job afterwards. pending is the condition until there is a result.
-func (o Observation) followJob(d *Decision, pending metav1.Condition, now time.Time) metav1.Condition {
+func (o Observation) followJob(d *Decision, pending readiness, now time.Time) readiness {
 	scope, started := o.Job.Annotations[resource.AnnotationStoreCheckScope], o.Job.CreationTimestamp
 	isStuck := o.JobState.PodProblem != "" && now.Sub(started.Time) >= podGracePeriod
 	switch {
@@ -107,23 +121,24 @@ func (o Observation) followJob(d *Decision, pending metav1.Condition, now time.T
 	return pending
 }
 
-func (o Observation) evaluateJob() metav1.Condition {
-	r, failure := o.JobState.Result, o.JobState.Failure
+func (o Observation) evaluateJob() readiness {
+	r, failure, user := o.JobState.Result, o.JobState.Failure, o.describeUser()
 	switch {
 	case failure.Reported:
-		return newReady(metav1.ConditionFalse, cmp.Or(failure.Reason, reason.CheckFailed), "The check%s has failed: %s. "+
-			"It is repeated when the store or a Secret changes, and within ten minutes.", o.describeUser(), failure.Text)
+		return readiness{metav1.ConditionFalse, cmp.Or(failure.Reason, reason.CheckFailed),
+			message.Newf("The check%s has failed: %s", user, message.Clause(failure.Text)).
+				Note("It is repeated when the store or a Secret changes, and within ten minutes").Advise(o.JobState.Advice...)}
 	case r == nil:
-		return newReady(metav1.ConditionFalse, reason.CheckFailed, "The pod that checks the store%s has no result: %s. "+
-			"If its settings are the cause, correct spec.job. The check is repeated within ten minutes.",
-			o.describeUser(), cmp.Or(failure.Text, strings.TrimSuffix(o.JobState.PodProblem, ".")))
+		return readiness{metav1.ConditionFalse, reason.CheckFailed,
+			message.Newf("The pod that checks the store%s has no result: %s", user, message.Clause(cmp.Or(failure.Text, o.JobState.PodProblem))).
+				Note("The check is repeated within ten minutes").Advise(o.JobState.Advice...).Advise(advice.CorrectJobTemplate.With("field", "spec.job"))}
 	case o.Store.Spec.ReadOnly:
-		return newReady(metav1.ConditionTrue, reason.Readable, "The store can be read%s.", o.describeUser())
+		return readiness{metav1.ConditionTrue, reason.Readable, message.New("The store can be read" + user)}
 	case r.Warning != "":
-		return newReady(metav1.ConditionTrue, reason.Writable, "The store can be written and read%s, but retention may be unable to delete: %s.",
-			o.describeUser(), strings.TrimSuffix(r.Warning, "."))
+		return readiness{metav1.ConditionTrue, reason.Writable,
+			message.Newf("The store can be written and read%s, but retention may be unable to delete: %s", user, message.Clause(r.Warning))}
 	}
-	return newReady(metav1.ConditionTrue, reason.Writable, "The store can be written and read%s.", o.describeUser())
+	return readiness{metav1.ConditionTrue, reason.Writable, message.New("The store can be written and read" + user)}
 }
 
 func (o Observation) describeUser() string {
@@ -131,8 +146,4 @@ func (o Observation) describeUser() string {
 		return ""
 	}
 	return " with the settings of " + o.User.Description
-}
-
-func newReady(s metav1.ConditionStatus, r reason.Reason, format string, args ...any) metav1.Condition {
-	return metav1.Condition{Type: v1alpha1.ConditionReady, Status: s, Reason: string(r), Message: fmt.Sprintf(format, args...)}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -23,7 +24,7 @@ type Observation struct {
 	// User is zero if nothing uses the store.
 	User    User
 	Secrets observe.StoreSecrets
-	// Problem is why no Job could use the store, or nil. Its message has no final period.
+	// Problem is why no Job could use the store, or nil.
 	Problem *state.Problem
 	// Inputs are those of a check that would start now. Without a user, they have no settings.
 	Inputs v1alpha1.InputHashes
@@ -32,8 +33,8 @@ type Observation struct {
 	// Job is the Job of the check, or nil. JobState is its state.
 	Job      *batchv1.Job
 	JobState backupplan.Job
-	// CreateError is the message with which the API server just rejected the Job, or empty.
-	CreateError string
+	// CreateError is empty unless the API server just rejected the Job.
+	CreateError message.Message
 }
 
 // Observe reads what a store depends on. An error means that Kubernetes could not be read.

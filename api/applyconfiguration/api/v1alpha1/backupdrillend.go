@@ -3,8 +3,9 @@
 package v1alpha1
 
 import (
-	apiv1alpha1 "github.com/quorate/quorate/api/v1alpha1"
 	v1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	apiv1alpha1 "github.com/quorate/quorate/api/v1alpha1"
 )
 
 // BackupDrillEndApplyConfiguration represents a declarative configuration of the BackupDrillEnd type for use
@@ -24,7 +25,7 @@ type BackupDrillEndApplyConfiguration struct {
 	Result *apiv1alpha1.DrillResult `json:"result,omitempty"`
 	// Number of segments of the archive that the drill has verified and merged.
 	VerifiedSegments *int64 `json:"verifiedSegments,omitempty"`
-	// Details of the comparison, or the problem and how to fix it.
+	// Details of the comparison, or the problem.
 	Message *string `json:"message,omitempty"`
 }
 

@@ -11,6 +11,8 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 )
@@ -64,7 +66,7 @@ func (o Observation) planBase(d *Decision, now time.Time) {
 	isLost := o.advancePeriod(&d.Status)
 	s := d.Status
 	if o.hasBase(s.Period, time.Time{}) {
-		d.Condition = newCondition(metav1.ConditionTrue, reason.Archiving, "Every write is archived, and can be restored.")
+		d.Condition = Condition{metav1.ConditionTrue, reason.Archiving, message.New("Every write is archived, and can be restored")}
 		return
 	}
 	var due time.Time
@@ -80,11 +82,12 @@ func (o Observation) planBase(d *Decision, now time.Time) {
 	}
 	switch {
 	case s.AfterGap:
-		d.Condition = newCondition(metav1.ConditionFalse, reason.ArchiveGap, "etcd has compacted writes before they were archived, or segments were lost, "+
-			"so later writes cannot be restored yet. "+next+" If this repeats, let clients and spec.etcd.autoCompaction keep more history.")
-	case isOnItsWay && !isLost && o.Condition.Reason != string(reason.NoBase):
-		d.Condition = newCondition(metav1.ConditionUnknown, reason.AwaitingBase, "Writes are archived, and need a backup to be restored. "+next)
+		d.Condition = Condition{metav1.ConditionFalse, reason.ArchiveGap, message.New("etcd has compacted writes before they were archived, or segments were lost, "+
+			"so later writes cannot be restored yet. "+next, advice.KeepMoreHistory)}
+	case isOnItsWay && !isLost && o.Condition.Reason != reason.NoBase:
+		d.Condition = Condition{metav1.ConditionUnknown, reason.AwaitingBase, message.New("Writes are archived, and need a backup to be restored. " + next)}
 	default:
-		d.Condition = newCondition(metav1.ConditionFalse, reason.NoBase, "Writes are archived, but the backup that they need has failed or is gone. "+next)
+		d.Condition = Condition{metav1.ConditionFalse, reason.NoBase,
+			message.New("Writes are archived, but the backup that they need has failed or is gone. " + next)}
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 )
 
@@ -20,16 +21,23 @@ const (
 	Stop  Action = "StopArchiver"
 )
 
-// IsFault reports whether the condition Archiving says that writes are at risk.
-func IsFault(c metav1.Condition) bool {
-	return c.Status == metav1.ConditionFalse && c.Reason != string(reason.ArchivePaused) && c.Reason != string(reason.OtherScheduleArchives)
+// Condition is the condition Archiving. Its reason is empty if there is none.
+type Condition struct {
+	Status  metav1.ConditionStatus
+	Reason  reason.Reason
+	Message message.Message
+}
+
+// IsFault reports whether the condition says that writes are at risk.
+func (c Condition) IsFault() bool {
+	return c.Status == metav1.ConditionFalse && c.Reason != reason.ArchivePaused && c.Reason != reason.OtherScheduleArchives
 }
 
 // Decision is the next action for the archiver, and the status to report.
 type Decision struct {
 	Action Action
 	// Condition is zero if the schedule has no spec.archive. It changes only when the state does.
-	Condition metav1.Condition
+	Condition Condition
 	Status    v1alpha1.ArchiveStatus
 	// Backups is an input of scheduleplan.Next.
 	Backups scheduleplan.ArchiveNeeds
@@ -48,7 +56,3 @@ func (d *Decision) RecordBackup(now time.Time) {
 }
 
 func statusTime(t time.Time) *metav1.Time { return new(metav1.NewTime(t.Truncate(time.Second))) }
-
-func newCondition(status metav1.ConditionStatus, why reason.Reason, message string) metav1.Condition {
-	return metav1.Condition{Type: v1alpha1.ConditionArchiving, Status: status, Reason: string(why), Message: message}
-}

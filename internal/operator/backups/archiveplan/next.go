@@ -2,7 +2,6 @@ package archiveplan
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -10,6 +9,8 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 )
 
 const (
@@ -28,7 +29,7 @@ const (
 // Next returns the next action for the archiver of a schedule, and the state of its archive. It is a pure function.
 func Next(o Observation, now time.Time) (d Decision) {
 	if o.Enabled {
-		d.Status, d.Condition = o.Status, cmp.Or(o.findPause(), o.findBlocker(), o.protectPredecessor())
+		d.Status, d.Condition = o.Status, *cmp.Or(o.findPause(), o.findBlocker(), o.protectPredecessor(), &Condition{})
 	}
 	if !o.Enabled || d.Condition.Reason != "" {
 		if !o.Job.Created.IsZero() && !o.Hibernating { // Members accept writes until they have stopped.
@@ -56,63 +57,66 @@ func Next(o Observation, now time.Time) (d Decision) {
 	return d
 }
 
-// findPause returns the condition for a schedule that is not meant to archive now, or else zero.
-func (o Observation) findPause() metav1.Condition {
-	why, message := reason.ArchivePaused, ""
+// findPause returns the condition for a schedule that is not meant to archive now, or nil.
+func (o Observation) findPause() *Condition {
+	why, m, schedule := reason.ArchivePaused, message.Message{}, o.SchedulePlan.Schedule.Schedule
 	switch c := o.SchedulePlan.Cluster; {
 	case o.OlderSchedule != "":
 		why = reason.OtherScheduleArchives
-		message = fmt.Sprintf("Only the oldest schedule with spec.archive archives, which is %q. Remove spec.archive from one of them.", o.OlderSchedule)
+		m = message.Newf("Only the oldest schedule with spec.archive archives, which is %q", o.OlderSchedule).
+			Advise(advice.RemoveSecondArchive.With("schedule", schedule))
 	case o.SchedulePlan.Schedule.Suspended:
-		message = "spec.suspend is true, so no write is archived. Set it to false to continue."
+		m = message.New("spec.suspend is true, so no write is archived", advice.ResumeSchedule.With("schedule", schedule))
 	case !c.Found:
-		message = fmt.Sprintf("There is no EtcdCluster %q in this namespace, so there is nothing to archive.", c.Name)
+		m = message.Newf("There is no EtcdCluster %q in this namespace, so there is nothing to archive", c.Name)
 	case c.Fenced && c.Formed:
-		message = fmt.Sprintf("A move has stopped the writes of EtcdCluster %q. Archiving continues if it accepts writes.", c.Name)
+		m = message.Newf("A move has stopped the writes of EtcdCluster %q. Archiving continues if it accepts writes", c.Name)
 	case c.Hibernated:
-		message = fmt.Sprintf("EtcdCluster %q is hibernated. Archiving continues when it wakes.", c.Name)
+		m = message.Newf("EtcdCluster %q is hibernated. Archiving continues when it wakes", c.Name)
 	case !c.Formed:
-		message = fmt.Sprintf("EtcdCluster %q is not formed yet. Writes are archived once it is.", c.Name)
+		m = message.Newf("EtcdCluster %q is not formed yet. Writes are archived once it is", c.Name)
 	default:
-		return metav1.Condition{}
+		return nil
 	}
-	return newCondition(metav1.ConditionFalse, why, message)
+	return &Condition{metav1.ConditionFalse, why, m}
 }
 
-// findBlocker returns the condition for an archiver that must not run, or else zero. Its pod would keep a deleted PVC, or an
+// findBlocker returns the condition for an archiver that must not run, or nil. Its pod would keep a deleted PVC, or an
 // identity that it may no longer use.
-func (o Observation) findBlocker() metav1.Condition {
-	var cause string
+func (o Observation) findBlocker() *Condition {
+	var cause message.Message
 	switch problem := cmp.Or(o.SchedulePlan.StoreProblem, o.SchedulePlan.TemplateProblem); {
 	case o.Rewound:
-		cause = "The cluster went back in time, so its writes would contradict the archive: see its condition Ready"
-	case o.SchedulePlan.SpecError != "":
-		cause = "spec." + o.SchedulePlan.SpecError
+		cause = message.New("The cluster went back in time, so its writes would contradict the archive", advice.ShowStatus)
+	case !o.SchedulePlan.SpecError.IsEmpty():
+		cause = o.SchedulePlan.SpecError
 	case problem != nil:
 		cause = problem.Message
 	case o.ExclusivePVC != "":
-		cause = fmt.Sprintf("PVC %q is ReadWriteOncePod, so the archiver would lock out backups and restores: use a store with ReadWriteOnce", o.ExclusivePVC)
+		cause = message.Newf("PVC %q is ReadWriteOncePod, so the archiver would lock out backups and restores. It needs a store with ReadWriteOnce",
+			o.ExclusivePVC).Advise(advice.NameStore)
 	default:
-		return metav1.Condition{}
+		return nil
 	}
-	return newCondition(metav1.ConditionFalse, reason.ArchiveBlocked, cause+". No write is archived until that is fixed.")
+	return &Condition{metav1.ConditionFalse, reason.ArchiveBlocked, cause.Note("No write is archived until that is fixed")}
 }
 
-// protectPredecessor returns the condition for a cluster that may have started empty by mistake, or else zero. Its segments
+// protectPredecessor returns the condition for a cluster that may have started empty by mistake, or nil. Its segments
 // and their base would compete with the backups of its predecessor. spec.immediate asks for such a backup anyway.
-func (o Observation) protectPredecessor() metav1.Condition {
+func (o Observation) protectPredecessor() *Condition {
 	switch s := o.SchedulePlan; {
 	case !o.StartedEmpty, o.Status.Scope == o.Scope, s.Schedule.Immediate && len(s.StartedSlots) == 0:
 	case s.StoreCheck.LastFailed:
-		return newCondition(metav1.ConditionFalse, reason.ArchiveBlocked,
-			"The store could not be checked, so no write is archived yet. See the condition StoreChecked.")
+		return &Condition{metav1.ConditionFalse, reason.ArchiveBlocked,
+			message.New("The store could not be checked, so no write is archived yet. See the condition StoreChecked")}
 	case s.StoreCheck.ScopeChanged:
-		return newCondition(metav1.ConditionUnknown, reason.ArchiverStarting, "The archiver starts once the store is checked for backups of a former cluster.")
+		return &Condition{metav1.ConditionUnknown, reason.ArchiverStarting,
+			message.New("The archiver starts once the store is checked for backups of a former cluster")}
 	case o.HasPredecessor:
-		return newCondition(metav1.ConditionFalse, reason.ArchiveBlocked, "The store has backups of a former cluster with this name, so no write is archived "+
-			"before the first backup. If this cluster is meant to start anew, set spec.acknowledgedLineages as the condition Healthy shows.")
+		return &Condition{metav1.ConditionFalse, reason.ArchiveBlocked, message.New("The store has backups of a former cluster with this name, " +
+			"so no write is archived before the first backup, or until they are acknowledged. See the condition Healthy")}
 	}
-	return metav1.Condition{}
+	return nil
 }
 
 // planJob also replaces a Job between two pods, because Kubernetes waits longer after each eviction, up to ten minutes.
@@ -120,54 +124,54 @@ func (o Observation) planJob(now time.Time) Action {
 	switch j := o.Job; {
 	case !j.Created.IsZero() && (j.Outdated || j.Ended && now.Sub(j.Created) >= minJobLifetime):
 		return Stop
-	case j.Created.IsZero() && j.CreateError == "" && o.HasCertificate && o.HasTimeline:
+	case j.Created.IsZero() && j.CreateError.IsEmpty() && o.HasCertificate && o.HasTimeline:
 		return Start
 	}
 	return None
 }
 
 // diagnose returns the condition for an archiver that does not work, or else zero. isCertain is true if waiting will not help.
-func (o Observation) diagnose(now time.Time) (_ metav1.Condition, isCertain bool) {
-	why, message := reason.ArchiverFailing, ""
+func (o Observation) diagnose(now time.Time) (_ Condition, isCertain bool) {
+	var m message.Message
 	switch r := o.Report; {
 	case r == nil || now.Sub(r.Received) > maxReportAge || o.Job.Ended:
-		return newCondition(metav1.ConditionFalse, reason.ArchiverDown, o.explainSilence()), o.Job.CreateError != ""
+		return Condition{metav1.ConditionFalse, reason.ArchiverDown, o.explainSilence()}, !o.Job.CreateError.IsEmpty()
 	case r.Failure != "":
-		message, isCertain = fmt.Sprintf("The archiver cannot store new writes (%s).%s", r.Failure, failureAdvice[r.Failure]), r.Failure.IsPermanent()
+		m, isCertain = message.Newf("The archiver cannot store new writes (%s)", r.Failure).Join(failureMessages[r.Failure]), r.Failure.IsPermanent()
 	case r.OtherTimeline != "":
-		return newCondition(metav1.ConditionFalse, reason.OtherTimelineWrites, fmt.Sprintf("Timeline %s writes to the store under this cluster's name, "+
-			"so a recovery would not know which one to restore. Suspend the schedules of the other cluster, or give it another store.", r.OtherTimeline)), true
+		return Condition{metav1.ConditionFalse, reason.OtherTimelineWrites, message.Newf("Timeline %s writes to the store under this cluster's name, "+
+			"so a recovery would not know which one to restore", r.OtherTimeline).Advise(advice.SeparateStores)}, true
 	case r.StoredUntil.IsZero():
-		message = "The archiver has stored nothing yet."
+		m = message.New("The archiver has stored nothing yet")
 	case now.Sub(r.StoredUntil).Abs() > maxSegmentAge:
-		message = "The archiver is more than three minutes behind, or the clock of a node is wrong."
+		m = message.New("The archiver is more than three minutes behind, or the clock of a node is wrong")
 	case o.Job.FormerPod != "" && o.Status.Scope != o.Scope:
-		return newCondition(metav1.ConditionFalse, why, fmt.Sprintf("Pod %q still archives with the former settings. Delete it.", o.Job.FormerPod)), false
+		return Condition{metav1.ConditionFalse, reason.ArchiverFailing,
+			message.Newf("Pod %q still archives with the former settings", o.Job.FormerPod).Advise(advice.DeleteFormerArchiver.With("pod", o.Job.FormerPod))}, false
 	default:
-		return metav1.Condition{}, false
+		return Condition{}, false
 	}
-	return newCondition(metav1.ConditionFalse, why, fmt.Sprintf("%s See `kubectl logs job/%s`.", message, o.Job.Name)), isCertain
+	return Condition{metav1.ConditionFalse, reason.ArchiverFailing, m.Advise(advice.ReadArchiverLog.With("job", o.Job.Name))}, isCertain
 }
 
-func (o Observation) explainSilence() string {
+func (o Observation) explainSilence() message.Message {
 	switch j := o.Job; {
-	case j.CreateError != "":
-		return fmt.Sprintf("The archiver's Job cannot be created: %s. Fix that; Quorate tries again.", j.CreateError)
+	case !j.CreateError.IsEmpty():
+		return j.CreateError.Note("Quorate tries again")
 	case !o.HasCertificate || !o.HasTimeline:
-		return fmt.Sprintf("The archiver lacks its certificate or the cluster's timeline. See the conditions of EtcdCluster %q.", o.SchedulePlan.Cluster.Name)
+		return message.New("The archiver lacks its certificate or the cluster's timeline", advice.ShowStatus)
 	case j.Problem != "":
-		return fmt.Sprintf("The pod of Job %q does not run: %s.", j.Name, j.Problem)
+		return message.Newf("The pod of Job %q does not run: %s", j.Name, j.Problem).Advise(j.Advice...)
 	case j.Outdated || j.Created.IsZero():
-		return "The archiver is being restarted."
+		return message.New("The archiver is being restarted")
 	case !o.AgentsAnswer:
-		return fmt.Sprintf("No member answers, so the state of the archiver is unknown. See the conditions of EtcdCluster %q.", o.SchedulePlan.Cluster.Name)
+		return message.New("No member answers, so the state of the archiver is unknown", advice.ShowStatus)
 	}
-	return fmt.Sprintf("The archiver does not report to any member. See `kubectl logs job/%s`. "+
-		"If the members refuse it, their agent is too old: run `kubectl quorate restart %s`.", o.Job.Name, o.SchedulePlan.Cluster.Name)
+	return message.New("The archiver does not report to any member", advice.ReadArchiverLog.With("job", o.Job.Name), advice.RestartForArchiver)
 }
 
 // awaitArchiver reports a fault once it has lasted. Until then, the condition stays as it is, unless it is true and the archiver is new.
-func (o Observation) awaitArchiver(d *Decision, fault metav1.Condition, isCertain bool, now time.Time) {
+func (o Observation) awaitArchiver(d *Decision, fault Condition, isCertain bool, now time.Time) {
 	isNew := d.Status.Scope == ""
 	d.Status.WaitingSince = o.findStartOfWait(now)
 	d.StoredUntil, d.RequeueAfter = d.Status.WaitingSince.Time, faultPollInterval
@@ -175,10 +179,10 @@ func (o Observation) awaitArchiver(d *Decision, fault metav1.Condition, isCertai
 	if !isCertain && waited < gracePeriod {
 		d.RequeueAfter, d.Backups.Delay = startingPollInterval, isNew && waited < maxBackupDelay
 	}
-	if fault.Reason == string(reason.OtherTimelineWrites) {
+	if fault.Reason == reason.OtherTimelineWrites {
 		d.Backups.CheckAfter = d.Status.WaitingSince.Time
 	}
-	switch previous := reason.Reason(o.Condition.Reason); {
+	switch previous := o.Condition.Reason; {
 	case previous == reason.ArchiverDown && o.Report == nil && o.isRetrying(now): // The message keeps the cause from the previous Job.
 		d.Condition = o.Condition
 	case isCertain || waited >= gracePeriod:
@@ -187,7 +191,7 @@ func (o Observation) awaitArchiver(d *Decision, fault metav1.Condition, isCertai
 		!isNew && slices.Contains([]reason.Reason{reason.ArchiveGap, reason.NoBase, reason.ArchiverFailing}, previous):
 		d.Condition = o.Condition
 	default:
-		d.Condition = newCondition(metav1.ConditionUnknown, reason.ArchiverStarting, "The archiver is starting.")
+		d.Condition = Condition{metav1.ConditionUnknown, reason.ArchiverStarting, message.New("The archiver is starting")}
 	}
 }
 
@@ -212,11 +216,10 @@ func (o Observation) isRetrying(now time.Time) bool {
 	return o.Job.Problem == "" && (o.planJob(now) == Start || now.Sub(o.Job.Created) < minJobLifetime)
 }
 
-// failureAdvice has the next step for the failures for which the archiver's log has none.
-var failureAdvice = map[backupformat.Reason]string{
-	backupformat.ArchiveDiverged: " The archive has writes that the cluster lacks. " +
-		"Begin a new timeline with an EtcdRestore: from the store to get them back, or from a new backup to keep the current data.",
-	backupformat.ClockSkew: " Synchronize the clocks of the nodes.",
-	backupformat.UnknownFormat: " The archive ends with a segment of a newer format, and was left unchanged. " +
-		"Upgrade Quorate to the release that wrote it, or a later one.",
+// failureMessages has the next step for the failures for which the archiver's log has none.
+var failureMessages = map[backupformat.Reason]message.Message{
+	backupformat.ArchiveDiverged: message.New("The archive has writes that the cluster lacks. " +
+		"Begin a new timeline with an EtcdRestore: from the store to get them back, or from a new backup to keep the current data."),
+	backupformat.ClockSkew:     message.New("", advice.SynchronizeClocks),
+	backupformat.UnknownFormat: message.New("The archive ends with a segment of a newer format, and was left unchanged", advice.UpgradeForNewerFormat),
 }

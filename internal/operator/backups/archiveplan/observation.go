@@ -3,10 +3,10 @@ package archiveplan
 import (
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 )
 
@@ -39,7 +39,7 @@ type Observation struct {
 	AgentsAnswer bool
 	// Status and Condition are from the status of the schedule. Both may be zero.
 	Status    v1alpha1.ArchiveStatus
-	Condition metav1.Condition
+	Condition Condition
 }
 
 // Job is the observed state of the archiver's Job.
@@ -53,8 +53,10 @@ type Job struct {
 	FormerPod string
 	// Problem is a clause that explains why no pod runs, or is empty.
 	Problem string
-	// CreateError is a clause that explains why the Job cannot be created, or is empty.
-	CreateError string
+	// Advice is how to end that problem.
+	Advice []advice.Advice
+	// CreateError explains why the Job cannot be created, or is empty.
+	CreateError message.Message
 }
 
 // Report is what the archiver has told an agent. See memberapi.ArchiveStatus.

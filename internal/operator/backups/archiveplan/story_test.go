@@ -2,6 +2,7 @@ package archiveplan
 
 import (
 	"fmt"
+	"reflect"
 	"strconv"
 	"strings"
 	"testing"
@@ -11,8 +12,10 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/retention"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
+	"github.com/quorate/quorate/test/cure"
 )
 
 // TestStories runs testdata/*.txt; -rewrite updates the expected output. `new` begins with a schedule that has no archiver yet, and
@@ -76,7 +79,7 @@ func (s *story) apply(key, value string) {
 	}
 	texts := map[string]*string{
 		"older": &s.OlderSchedule, "exclusive": &s.ExclusivePVC, "version": &s.EtcdVersion, "outvoted": &s.Scope,
-		"pod": &s.Job.Problem, "refused": &s.Job.CreateError, "former-pod": &s.Job.FormerPod,
+		"pod": &s.Job.Problem, "former-pod": &s.Job.FormerPod,
 	}
 	revision, _ := strconv.ParseInt(value, 10, 64)
 	switch backups := s.SchedulePlan.Backups; {
@@ -86,6 +89,8 @@ func (s *story) apply(key, value string) {
 		*texts[key] = value
 	case key == "stores", key == "gap": // The archiver works, and the archive is complete after this revision.
 		s.Report, s.silent = &Report{CompleteAfter: revision, FoundGap: key == "gap"}, false
+	case key == "refused":
+		s.Job.CreateError = message.New(value)
 	case key == "lacks-base":
 		s.Report.LacksBase = true
 	case key == "other-timeline":
@@ -101,7 +106,7 @@ func (s *story) apply(key, value string) {
 	case key == "new-keys", key == "new-timeline":
 		s.Job.Outdated, s.Report, s.SchedulePlan.ScopeChanged, s.Scope = true, nil, true, s.Scope+"'"
 	case key == "read-only":
-		s.SchedulePlan.StoreProblem = &scheduleplan.Problem{Message: "The store is read-only"}
+		s.SchedulePlan.StoreProblem = &scheduleplan.Problem{Message: message.New("The store is read-only")}
 	case key == "verified":
 		b := &backups[len(backups)-1]
 		b.State, b.Verified, b.Revision, b.Completed = retention.Complete, retention.Hash, revision, s.now
@@ -140,12 +145,12 @@ func (s *story) step(input string) (out string) {
 		out += fmt.Sprintf("Check the store after %s\n", after.Format(time.TimeOnly))
 	}
 	switch c := d.Condition; {
-	case c.Type == "":
+	case c.Reason == "":
 		out += "no condition\n"
-	case c == s.Condition:
+	case reflect.DeepEqual(c, s.Condition):
 		out += fmt.Sprintf("still %s\n", c.Reason)
 	default:
-		out += fmt.Sprintf("%s %s: %s\n", c.Status, c.Reason, c.Message)
+		out += fmt.Sprintf("%s %s: %s\n", c.Status, c.Reason, cure.Format(c.Message))
 	}
 	s.Status, s.Condition = d.Status, d.Condition
 	return out

@@ -3,6 +3,7 @@ package backupplan
 import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/message"
 )
 
 // Action is the change that the controller makes for an EtcdBackup.
@@ -28,7 +29,7 @@ const (
 type Decision struct {
 	Action  Action
 	Reason  reason.Reason
-	Message string
+	Message message.Message
 	// Outcome is set when the backup has finished. Manifest is set only with OutcomeComplete.
 	Outcome  Outcome
 	Manifest *backupformat.Manifest

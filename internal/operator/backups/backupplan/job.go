@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -20,6 +21,8 @@ type Job struct {
 	TimedOut bool
 	// PodProblem describes why the Job's pod does not run. It is empty if there is no problem.
 	PodProblem string
+	// Advice is how to end the cause of PodProblem or Failure.
+	Advice []advice.Advice
 	// LacksFormerImage is true if the pod cannot pull an image, and the operator, which names it, has restarted since.
 	LacksFormerImage bool
 	// Attempts is the number of failed pods.

@@ -3,6 +3,7 @@ package backupplan
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"strconv"
 	"strings"
 	"testing"
@@ -10,8 +11,10 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/plan/state"
+	"github.com/quorate/quorate/test/cure"
 )
 
 // TestStories verifies the decisions in testdata/*.txt. The input of each `next` command lists the differences from a
@@ -20,7 +23,7 @@ func TestStories(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			o := Observation{
-				Name: "nightly", Location: "s3://bucket/prod/demo/nightly",
+				Name: "nightly", StoreName: "main", Location: "s3://bucket/prod/demo/nightly",
 				Cluster: Cluster{Name: "demo", Found: true, Formed: true, HasQuorum: true},
 			}
 			for _, arg := range d.CmdArgs {
@@ -78,7 +81,7 @@ func (o *Observation) applyInput(key, value string) (err error) {
 	case "name-reused":
 		ensureResult(&o.SaveJob).NameReused = true
 	case "too-late":
-		o.Scheduled, o.TooLate = true, true
+		o.Schedule, o.TooLate = "daily", true
 	case "touched":
 		o.MaybePartlyDeleted = true
 	case "begun":
@@ -86,9 +89,9 @@ func (o *Observation) applyInput(key, value string) (err error) {
 	case "outcome":
 		o.Outcome = Outcome(value)
 	case "within":
-		o.StoreVolumeOwner = value
+		o.VolumeProblem = &state.Problem{Reason: reason.MembersVolume, Message: "The store is on a volume of EtcdCluster " + value}
 	case "missing":
-		o.MissingPrerequisite = value
+		o.SecretProblem = &state.Problem{Reason: reason.SecretInvalid, Message: value}
 	case "no-cluster":
 		o.Cluster.Found = false
 	case "unformed":
@@ -139,7 +142,7 @@ func (o *Observation) applyInput(key, value string) (err error) {
 }
 
 func formatDecision(d Decision) string {
-	if d == (Decision{}) {
+	if reflect.DeepEqual(d, Decision{}) {
 		return "nothing\n"
 	}
 	words := []string{string(d.Reason)}
@@ -155,5 +158,5 @@ func formatDecision(d Decision) string {
 	if d.Warn {
 		words = append(words, "warning")
 	}
-	return strings.Join(words, " ") + "\n    " + d.Message + "\n"
+	return strings.Join(words, " ") + "\n    " + cure.Format(d.Message) + "\n"
 }

@@ -1,8 +1,8 @@
 package backupplan
 
 import (
-	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // Observation is the observed state of an EtcdBackup, its Jobs and its cluster.
@@ -31,21 +31,18 @@ type Observation struct {
 	// ReplacedByRestore names the EtcdRestore that replaced the cluster's data after a user created this backup, or is
 	// empty.
 	ReplacedByRestore string
-	// StoreProblem explains why the EtcdBackupStore cannot be used for the next Job, and StoreReason classifies it. Both may be empty.
-	StoreProblem string
-	StoreReason  reason.Reason
-	// MissingPrerequisite describes a missing input of the Job, such as a key of a Secret. It is empty if all inputs exist.
-	MissingPrerequisite string
-	// MissingStoreVolume is a message if the PVC of the store does not exist or is being deleted. Otherwise it is empty.
-	MissingStoreVolume string
-	// StoreVolumeOwner names the EtcdCluster if the store is on a volume of one of its members. Otherwise it is empty.
-	StoreVolumeOwner string
+	// StoreName names the EtcdBackupStore. It is empty if there is none.
+	StoreName string
+	// StoreProblem is why the next Job cannot use that store, VolumeProblem why it cannot use the store's PVC, and SecretProblem
+	// why it cannot use a Secret or its ServiceAccount. Each may be nil.
+	StoreProblem, VolumeProblem, SecretProblem *state.Problem
 	// SaveJob writes the backup to the store. EraseJob deletes it from the store.
 	SaveJob, EraseJob Job
 	// LateFindJob looks for the backup in the store. It is nil unless the deadline of SaveJob passed unobserved.
 	LateFindJob *Job
-	// Scheduled is true if the name states the time of a scheduled run. TooLate is true if that time is long past.
-	Scheduled, TooLate bool
+	// Schedule is empty unless the name states the time of a run of that schedule. TooLate is true if that time is long past.
+	Schedule string
+	TooLate  bool
 	// Inherited is nil unless the EtcdBackup stands for a backup that another object has made.
 	Inherited *Inherited
 }

@@ -5,6 +5,9 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 )
 
 // Hash is etcd's hash of all keys and their history up to a revision. It excludes compacted history, so hashes are
@@ -36,38 +39,39 @@ type Comparison struct {
 
 // evaluate returns the result of the drill and its message. The result is NotComparable if no member reported a hash,
 // or if a member has a different compact revision than the source cluster had.
-func (c Comparison) evaluate(backup string, duration time.Duration) (Result, string) {
+func (c Comparison) evaluate(backup, store string, duration time.Duration) (Result, message.Message) {
 	summary := fmt.Sprintf("EtcdBackup %q was restored into a cluster that served after %s", backup, duration)
-	advice := fmt.Sprintf("Do not rely on EtcdBackup %q: make another, and find out who wrote into the store.", backup)
+	distrust := []advice.Advice{advice.AuditStoreWriters, advice.MakeNewBackup.With("store", store)}
 	switch {
 	case c.Selected && c.BackupSHA256 != "" && c.BackupSHA256 != c.RestoredSHA256:
-		return Different, fmt.Sprintf("spec.bootstrap of the cluster restored another backup than EtcdBackup %q, the newest. "+
-			"`kubectl quorate backups` marks the one that it takes. Correct spec.bootstrap.restore.", backup)
+		return Different, message.Newf("spec.bootstrap of the cluster restored another backup than EtcdBackup %q, the newest", backup).
+			Advise(advice.ListStoredBackups.With("store", store))
 	case c.BackupSHA256 != "" && c.RestoredSHA256 != "" && c.BackupSHA256 != c.RestoredSHA256:
-		return Different, fmt.Sprintf("%s, but from another snapshot: its SHA-256 is %s, and %s was backed up. %s", summary, c.RestoredSHA256, c.BackupSHA256, advice)
+		return Different, message.Newf("%s, but from another snapshot: its SHA-256 is %s, and %s was backed up",
+			summary, c.RestoredSHA256, c.BackupSHA256).Advise(distrust...)
 	case c.ExpectedHash == nil:
-		return NotComparable, summary + ". What the backed up cluster said of its keys is not known, because the EtcdBackup is gone or has no hash in its status: " +
-			"there is nothing to compare with. The next drill tries the newest backup then."
+		return NotComparable, message.New(summary + ". There is nothing to compare with, because the EtcdBackup is gone or has no hash in its status. " +
+			"The next drill tries the newest backup")
 	case c.Behind:
-		return Different, fmt.Sprintf("%s, but its data does not reach revision %d, up to which everything was backed up. %s",
-			summary, c.ExpectedHash.Revision, advice)
+		return Different, message.Newf("%s, but its data does not reach revision %d, up to which everything was backed up",
+			summary, c.ExpectedHash.Revision).Advise(distrust...)
 	case c.Compacted:
-		return NotComparable, fmt.Sprintf("%s. Its history begins only after revision %d, at which the keys of the backed up cluster were hashed: "+
+		return NotComparable, message.Newf("%s. Its history begins only after revision %d, at which the keys of the backed up cluster were hashed: "+
 			"it was compacted just then, and nothing can be compared. The next drill tries the newest backup then.", summary, c.ExpectedHash.Revision)
 	case len(c.MemberHashes) == 0:
-		return NotComparable, summary + ". No member said anything of its keys."
+		return NotComparable, message.New(summary + ". No member has reported the hash of its keys")
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.MemberHashes)) {
 		actual := c.MemberHashes[name]
 		switch {
 		case actual.CompactRevision != c.ExpectedHash.CompactRevision:
-			return NotComparable, fmt.Sprintf("%s. Its history begins at revision %d, and that of the backed up cluster began at %d as its keys were hashed: "+
+			return NotComparable, message.Newf("%s. Its history begins at revision %d, and that of the backed up cluster began at %d as its keys were hashed: "+
 				"it was compacted just then, and nothing can be compared. The next drill tries the newest backup then.",
 				summary, actual.CompactRevision, c.ExpectedHash.CompactRevision)
 		case actual != *c.ExpectedHash:
-			return Different, fmt.Sprintf("%s, but with other data: up to revision %d the hash of its keys and their history is %d on member %s, "+
-				"and was %d in the cluster that was backed up. %s", summary, c.ExpectedHash.Revision, actual.Hash, name, c.ExpectedHash.Hash, advice)
+			return Different, message.Newf("%s, but with other data: up to revision %d the hash of its keys and their history is %d on member %s, "+
+				"and was %d in the cluster that was backed up", summary, c.ExpectedHash.Revision, actual.Hash, name, c.ExpectedHash.Hash).Advise(distrust...)
 		}
 	}
-	return Equal, fmt.Sprintf("%s, and up to revision %d its keys and their history are those that were backed up.", summary, c.ExpectedHash.Revision)
+	return Equal, message.Newf("%s, and up to revision %d its keys and their history are those that were backed up.", summary, c.ExpectedHash.Revision)
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/message"
 )
 
 // Action is the change that the controller makes for a drill.
@@ -39,7 +40,7 @@ type Outcome struct {
 	Result Result
 	// Duration is the time until the temporary cluster was serving, or zero if it never served.
 	Duration time.Duration
-	Message  string
+	Message  message.Message
 	// VerifiedSegments counts the segments of the archive that the Job has verified and merged.
 	VerifiedSegments int64
 }
@@ -58,7 +59,7 @@ type Decision struct {
 	// Reason and Message describe the current state. They change only when the state does, never because time passes.
 	// Warn is true if the state needs the user's attention.
 	Reason  reason.Reason
-	Message string
+	Message message.Message
 	Warn    bool
 	// NextRun is the start time of the next drill, or zero if it is unknown.
 	NextRun time.Time

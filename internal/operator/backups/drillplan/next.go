@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
@@ -29,7 +31,7 @@ func Next(o Observation, now time.Time) Decision {
 	case c != nil:
 		return o.checkProgress(c, now)
 	case o.ActiveRun != nil:
-		return recordOutcome(Outcome{Run: *o.ActiveRun, Result: Failed, Message: fmt.Sprintf(
+		return recordOutcome(Outcome{Run: *o.ActiveRun, Result: Failed, Message: message.Newf(
 			"EtcdCluster %q of the drill was deleted, or lost its label or owner, before its data was compared. "+
 				"The next drill tries again.", o.ActiveRun.Name)})
 	}
@@ -39,26 +41,26 @@ func Next(o Observation, now time.Time) Decision {
 // startIfDue starts a drill if one is due and nothing blocks it.
 func (o Observation) startIfDue(now time.Time) Decision {
 	switch {
-	case o.SpecError != "":
-		return Decision{Reason: reason.BadDrill, Warn: true, Message: fmt.Sprintf("spec.%s. No drill is made until you correct it.", o.SpecError)}
+	case !o.SpecError.IsEmpty():
+		return Decision{Reason: reason.BadDrill, Warn: true, Message: o.SpecError.Note("No drill is made until that is fixed")}
 	case !o.Cluster.Found && !o.Drill.Suspended:
 		return Decision{Reason: reason.ClusterNotFound, Warn: true,
-			Message: fmt.Sprintf("There is no EtcdCluster %q in this namespace, and a drill copies its spec. No drill is made.", o.Cluster.Name)}
+			Message: message.Newf("There is no EtcdCluster %q in this namespace, and a drill copies its spec. No drill is made.", o.Cluster.Name)}
 	}
 	s := timetable.NextDrill(o.Drill, timetable.State{Created: o.Created, EffectiveSince: o.EffectiveSince, StartedSlots: o.StartedSlots}, o.Backups, now)
-	d := Decision{Reason: s.Reason, Message: s.Message, NextRun: s.NextRun, RequeueAfter: s.RequeueAfter}
+	d := Decision{Reason: s.Reason, Message: message.New(s.Message), NextRun: s.NextRun, RequeueAfter: s.RequeueAfter}
 	switch {
 	case s.Outcome == timetable.Run && o.Cluster.NotReady:
 		d.Reason, d.RequeueAfter = reason.ClusterNotReady, time.Minute
-		d.Message = fmt.Sprintf("A drill is due. It begins once EtcdCluster %q is Ready, so that it takes no resources from its members.", o.Cluster.Name)
+		d.Message = message.Newf("A drill is due. It begins once EtcdCluster %q is Ready, so that it takes no resources from its members.", o.Cluster.Name)
 	case s.Outcome != timetable.Run:
 	case slices.Contains(o.OtherClusters, s.Name):
 		d.Reason, d.Warn = reason.DrillNameTaken, true
-		d.Message = fmt.Sprintf("A drill is due, but an EtcdCluster %q exists that does not belong to this schedule. "+
-			"Delete it only if nobody needs it. Or wait for the next drill, which has another name.", s.Name)
-	case o.CreateError != "":
+		d.Message = message.Newf("A drill is due, but an EtcdCluster %q exists that does not belong to this schedule. "+
+			"The next drill has another name", s.Name)
+	case !o.CreateError.IsEmpty():
 		d.Reason, d.Warn, d.RequeueAfter = reason.DrillRefused, true, time.Minute
-		d.Message = fmt.Sprintf("A drill is due, but Kubernetes refuses its EtcdCluster: %s. Fix that, or remove spec.drill. Quorate tries again.", o.CreateError)
+		d.Message = o.CreateError.Note("Quorate tries again").Advise(advice.RemoveDrill.With("schedule", o.Drill.Schedule))
 	default:
 		d.Action, d.Name, d.Backup, d.Slot = Begin, s.Name, s.Backup, s.Slot
 		d.ActionMessage = fmt.Sprintf("%s EtcdBackup %q is restored into EtcdCluster %q, which is deleted afterwards.", s.Message, s.Backup, s.Name)
@@ -74,19 +76,19 @@ func (o Observation) checkProgress(c *TempCluster, now time.Time) Decision {
 	}
 	remaining := c.Started.Add(o.Timeout).Sub(now)
 	switch {
-	case c.FailureMessage != "":
+	case !c.FailureMessage.IsEmpty():
 		outcome.Result = Failed
-		outcome.Message = fmt.Sprintf("EtcdBackup %q cannot be restored: %s Fix that, or wait for the schedule's next backup: "+
-			"drills try only the newest backup in their schedule's store.", c.Backup, c.FailureMessage)
+		outcome.Message = message.Newf("EtcdBackup %q could not be restored", c.Backup).Join(c.FailureMessage).
+			Note("The next drill tries the newest backup in the schedule's store")
 	case c.Comparison != nil:
-		outcome.Result, outcome.Message = c.Comparison.evaluate(c.Backup, outcome.Duration)
+		outcome.Result, outcome.Message = c.Comparison.evaluate(c.Backup, o.StoreName, outcome.Duration)
 		if outcome.VerifiedSegments = c.Comparison.VerifiedSegments; outcome.VerifiedSegments > 0 {
-			outcome.Message += fmt.Sprintf(" Verified segments of the archive: %d.", outcome.VerifiedSegments)
+			outcome.Message = outcome.Message.Note(fmt.Sprintf("Verified segments of the archive: %d", outcome.VerifiedSegments))
 		}
 	case remaining <= 0:
 		outcome.Result = TimedOut
-		outcome.Message = fmt.Sprintf("EtcdBackup %q was not restored and compared within spec.drill.timeout, %s. Last status: %s Fix that, or raise the timeout.",
-			c.Backup, o.Timeout, cmp.Or(c.WaitMessage, "unknown."))
+		outcome.Message = message.Newf("EtcdBackup %q was not restored and compared within spec.drill.timeout, %s", c.Backup, o.Timeout).
+			Note("Last status: " + cmp.Or(c.WaitMessage, "unknown")).Advise(advice.RaiseDrillTimeout.With("schedule", o.Drill.Schedule))
 	default:
 		d := reportInProgress("EtcdBackup %q is being restored into EtcdCluster %q.", c.Backup, c.Name)
 		d.RequeueAfter = min(remaining, pollInterval)
@@ -96,12 +98,12 @@ func (o Observation) checkProgress(c *TempCluster, now time.Time) Decision {
 }
 
 func reportInProgress(format string, args ...any) Decision {
-	return Decision{Reason: reason.Drilling, Message: fmt.Sprintf(format, args...)}
+	return Decision{Reason: reason.Drilling, Message: message.Newf(format, args...)}
 }
 
 func recordOutcome(outcome Outcome) Decision {
 	d := reportInProgress("The drill of EtcdBackup %q has ended.", outcome.Backup)
-	d.Action, d.Name, d.Backup, d.Outcome, d.ActionMessage = Record, outcome.Name, outcome.Backup, outcome, outcome.Message
+	d.Action, d.Name, d.Backup, d.Outcome, d.ActionMessage = Record, outcome.Name, outcome.Backup, outcome, outcome.Message.Explanation()
 	d.Warn = outcome.Result != Equal
 	return d
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
@@ -11,9 +12,8 @@ import (
 type Observation struct {
 	// Enabled is true if spec.drill is set.
 	Enabled bool
-	// SpecError describes why spec.drill is invalid, starting with the field's path below spec. If it is set, Drill
-	// has no Slots.
-	SpecError string
+	// SpecError describes why spec.drill is invalid. If it is set, Drill may have no Slots.
+	SpecError message.Message
 	Drill     timetable.Spec
 	// Timeout is how long a drill may take.
 	Timeout time.Duration
@@ -23,7 +23,9 @@ type Observation struct {
 	StartedSlots            []time.Time
 	// Backups lists the backups that a drill may restore.
 	Backups []timetable.Backup
-	Cluster Cluster
+	// StoreName names their EtcdBackupStore.
+	StoreName string
+	Cluster   Cluster
 	// TempCluster is the existing temporary cluster, or nil.
 	TempCluster *TempCluster
 	// ActiveRun is the drill that the status records as started but not finished, or nil.
@@ -32,8 +34,8 @@ type Observation struct {
 	LastFinished string
 	// OtherClusters names the EtcdClusters that may have the name of a drill, but do not belong to this schedule.
 	OtherClusters []string
-	// CreateError is the message with which the API server just rejected the temporary cluster, or empty.
-	CreateError string
+	// CreateError is empty unless the API server just rejected the temporary cluster.
+	CreateError message.Message
 }
 
 // Cluster is the observed state of the cluster that is backed up.
@@ -57,8 +59,8 @@ type TempCluster struct {
 	Run
 	// Deleting is true if the cluster is being deleted.
 	Deleting bool
-	// FailureMessage explains in full sentences why the restore cannot succeed. It is empty while success is possible.
-	FailureMessage string
+	// FailureMessage explains why the restore cannot succeed. It is empty while success is possible.
+	FailureMessage message.Message
 	// ServingSince is when the cluster started serving, or zero if it does not serve.
 	ServingSince time.Time
 	// WaitMessage explains in full sentences why the restore or the comparison has not finished.

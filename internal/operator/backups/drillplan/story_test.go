@@ -2,6 +2,7 @@ package drillplan
 
 import (
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -9,7 +10,9 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
+	"github.com/quorate/quorate/test/cure"
 )
 
 // TestStories verifies the decisions in testdata/*.txt. Run it with -rewrite to update the
@@ -39,7 +42,7 @@ func TestStories(t *testing.T) {
 				t.Fatal(err)
 			}
 			s := &story{t: t, Observation: Observation{
-				Enabled: true, Timeout: time.Hour, Created: created, Cluster: Cluster{Name: "demo", Found: true},
+				Enabled: true, StoreName: "main", Timeout: time.Hour, Created: created, Cluster: Cluster{Name: "demo", Found: true},
 				Drill: timetable.Spec{Schedule: "nightly", UID: "uid", Slots: slots},
 			}}
 			for line := range strings.Lines(d.Input) {
@@ -73,7 +76,7 @@ func (s *story) applyInput(words []string) {
 		}
 		s.Drill.Slots = slots
 	case "malformed":
-		s.SpecError, s.Drill.Slots = value, nil
+		s.SpecError, s.Drill.Slots = message.New("spec."+value), nil
 	case "since":
 		s.EffectiveSince = mustParseTime(s.t, value)
 	case "made":
@@ -102,7 +105,7 @@ func (s *story) applyClusterInput(words []string, value string) {
 			s.TempCluster.Deleting = s.TempCluster.Deleting || word == "leaving"
 		}
 	case "failed":
-		s.TempCluster.FailureMessage = value
+		s.TempCluster.FailureMessage = message.New(value)
 	case "waiting":
 		s.TempCluster.WaitMessage = value
 	case "sha":
@@ -141,7 +144,7 @@ func (s *story) parseHash(words []string) (h Hash) {
 // decide calls Next. It verifies that Next is deterministic, does not repeat an action, and does not start a second drill.
 func (s *story) decide(now time.Time) Decision {
 	d := Next(s.Observation, now)
-	if repeated := Next(s.Observation, now); repeated != d {
+	if repeated := Next(s.Observation, now); !reflect.DeepEqual(repeated, d) {
 		s.t.Fatalf("Next is not deterministic: got %+v and %+v", d, repeated)
 	}
 	following := Next(s.AfterAction(d, now), now)
@@ -152,10 +155,13 @@ func (s *story) decide(now time.Time) Decision {
 }
 
 func formatDecision(d Decision) string {
-	if d == (Decision{}) {
+	if reflect.DeepEqual(d, Decision{}) {
 		return "nothing\n"
 	}
 	var out strings.Builder
+	if d.Action == Record {
+		d.ActionMessage = cure.Format(d.Outcome.Message)
+	}
 	if d.Action != None {
 		fmt.Fprintf(&out, "%s %s of %s: %s\n", d.Action, d.Name, d.Backup, d.ActionMessage)
 	}
@@ -173,7 +179,7 @@ func formatDecision(d Decision) string {
 	if d.RequeueAfter > 0 {
 		fmt.Fprintf(&out, " after=%s", d.RequeueAfter)
 	}
-	fmt.Fprintf(&out, "\n    %s\n", d.Message)
+	fmt.Fprintf(&out, "\n    %s\n", cure.Format(d.Message))
 	return out.String()
 }
 

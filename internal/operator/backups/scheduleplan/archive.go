@@ -1,6 +1,10 @@
 package scheduleplan
 
-import "time"
+import (
+	"time"
+
+	"github.com/quorate/quorate/internal/lib/message"
+)
 
 // ArchiveNeeds is what the archive needs of the schedule's backups. Package archiveplan decides it.
 type ArchiveNeeds struct {
@@ -16,12 +20,12 @@ type ArchiveNeeds struct {
 
 // WithArchive returns the health of a cluster whose archive is in the given state: HealthRecent, HealthArchiveStarting or
 // HealthArchiveBroken. A problem with the backups takes precedence, and is usually the same.
-func (h Health) WithArchive(state HealthState, message string) Health {
+func (h Health) WithArchive(state HealthState, m message.Message) Health {
 	switch {
 	case state == HealthArchiveBroken && (h.State == HealthUnknown || h.State == HealthCheckingRecovery), state != HealthRecent && h.State == HealthRecent:
-		h.State, h.Message = state, message+" "+h.Message
+		h.State, h.Message = state, m.Join(h.Message.AsNote())
 	case h.State == HealthRecent:
-		h.Message += " " + message
+		h.Message = h.Message.Join(m.AsNote())
 	}
 	return h
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/message"
 )
 
 // Action is the change that the controller makes for an EtcdBackupSchedule.
@@ -38,14 +39,14 @@ type Decision struct {
 	// ActionMessage and ActionReason explain the action to the user. These fields are set only with an Action.
 	Backup        string
 	Slot          time.Time
-	ActionMessage string
+	ActionMessage message.Message
 	ActionReason  reason.Reason
 
 	// Scheduled is true if backups are created on schedule. Reason and Message give the details. They change only when
 	// the state does, never because time passes.
 	Scheduled bool
 	Reason    reason.Reason
-	Message   string
+	Message   message.Message
 	// Warn is true if the state needs the user's attention.
 	Warn bool
 	// NextRun is the start time of the next backup, or zero if none is scheduled.

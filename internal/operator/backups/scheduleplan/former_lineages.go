@@ -1,11 +1,12 @@
 package scheduleplan
 
 import (
-	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
+
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 )
 
 // Lineage is a lineage that has backups in a store.
@@ -18,7 +19,7 @@ type Lineage struct {
 }
 
 // withFormerLineages adds a warning if a schedule has found backups of data that the cluster does not have.
-func (h Health) withFormerLineages(sources []Source, cluster Cluster) Health {
+func (h Health) withFormerLineages(sources []Source) Health {
 	i := slices.IndexFunc(sources, func(s Source) bool { return len(s.FormerLineages) > 0 })
 	if i < 0 {
 		return h
@@ -27,38 +28,32 @@ func (h Health) withFormerLineages(sources []Source, cluster Cluster) Health {
 	var ids []string
 	for _, l := range s.FormerLineages {
 		if l.Descendant == first.Descendant && l.Skipped == first.Skipped {
-			ids = append(ids, strconv.Quote(l.ID))
+			ids = append(ids, l.ID)
 		}
 	}
-	field := fmt.Sprintf("spec.acknowledgedLineages of EtcdBackupSchedule %q", s.Name)
+	// A patch replaces the whole list.
+	accept := advice.AcknowledgeLineages.With("schedule", s.Name, "ids", strings.Join(slices.Concat(s.Acknowledged, ids), ", "))
 	if first.Descendant {
 		if s.ChecksRecovery {
-			field = "spec.bootstrap.restore.exclude"
+			accept = advice.ExcludeDescendant.With("ids", strings.Join(slices.Concat(s.Excluded, ids), ", "))
 		}
-		return h.withProblem(HealthDescendant, fmt.Sprintf("Another cluster was restored from this one, and has written backups under the same name, "+
-			"the newest of %s. A recovery would take its data, or stop. If it is a copy, give it its own store, and add %s to %s. "+
-			"If it has replaced this cluster, stop this one.",
-			formatTime(first.LastBackup), strings.Join(ids, ", "), field))
+		return h.withProblem(HealthDescendant, message.Newf("Another cluster was restored from this one, and has written backups under the same name, "+
+			"the newest of %s. A recovery would take its data, or stop", formatTime(first.LastBackup)).Advise(advice.SeparateStores, accept))
 	}
 	found := "backups of another cluster with this name"
 	if first.Skipped {
 		found = "later backups than the one from which this cluster was created"
 	}
-	arguments := cluster.Name
-	if s.StoreName != "" { // Without the flag, the command lists the store of the bootstrap.
-		arguments += " --store " + s.StoreName
-	}
-	return h.withProblem(HealthFormerBackups, fmt.Sprintf("The store has %s, the newest of %s. This cluster does not have their data. "+
-		"They are never deleted. To get that data, list them with `kubectl quorate backups %s` and restore one. Otherwise add %s to %s.",
-		found, formatTime(first.LastBackup), arguments, strings.Join(ids, ", "), field))
+	return h.withProblem(HealthFormerBackups, message.Newf("The store has %s, the newest of %s. This cluster does not have their data. They are never deleted",
+		found, formatTime(first.LastBackup)).Advise(advice.ListStoredBackups.With("store", s.StoreName), accept))
 }
 
 // withProblem adds a problem to the health. An earlier problem keeps its state, so that neither hides the other.
-func (h Health) withProblem(state HealthState, message string) Health {
+func (h Health) withProblem(state HealthState, m message.Message) Health {
 	if h.State == HealthRecent || h.State == HealthUnknown {
-		h.State, h.Message = state, message+" "+h.Message
+		h.State, h.Message = state, m.Join(h.Message.AsNote())
 	} else {
-		h.Message += " " + message
+		h.Message = h.Message.Join(m.AsNote())
 	}
 	return h
 }

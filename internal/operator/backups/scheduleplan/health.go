@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/retention"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
@@ -57,7 +59,7 @@ const (
 // state does.
 type Health struct {
 	State   HealthState
-	Message string
+	Message message.Message
 	// LastVerifiedTime is when the data of the newest verified backup was read, or zero if there is none.
 	LastVerifiedTime time.Time
 	// LastVerifiedName is the name of that backup.
@@ -72,25 +74,29 @@ type Source struct {
 	// IdleCause is a clause that explains why the schedule creates no backups, such as "is suspended". It is empty for
 	// an active schedule.
 	IdleCause string
-	Slots     timetable.Slots
-	Offset    time.Duration
+	// IdleAdvice ends that cause.
+	IdleAdvice []advice.Advice
+	Slots      timetable.Slots
+	Offset     time.Duration
 	// EffectiveSince is when the current settings of the schedule took effect.
 	EffectiveSince time.Time
 	// NextRun is the start time of the next backup, or zero if it is unknown.
 	NextRun time.Time
-	// Blocker explains in full sentences why the schedule cannot make backups. It is empty if it can.
-	Blocker string
-	// DrillFailure explains in full sentences why the last drill failed. It is empty if it did not fail, or if no
+	// Blocker explains why the schedule cannot make backups. It is empty if it can.
+	Blocker message.Message
+	// DrillFailure explains why the last drill failed. It is empty if it did not fail, or if no
 	// drill has run.
-	DrillFailure string
+	DrillFailure message.Message
 	// FormerLineages are the unacknowledged lineages in the store that the cluster does not continue, newest first.
 	FormerLineages []Lineage
+	// Acknowledged is spec.acknowledgedLineages, and Excluded is spec.bootstrap.restore.exclude of the cluster.
+	Acknowledged, Excluded []string
 	// Store is the URL of the schedule's EtcdBackupStore, and StoreName its name. Both are empty if there is none.
 	Store, StoreName string
 	// ChecksRecovery is true if the cluster would select a backup in that store after a disaster.
 	ChecksRecovery bool
-	// CheckFailure explains in full sentences why the store check that started at CheckedAt failed. It is empty if it did not fail.
-	CheckFailure string
+	// CheckFailure explains why the store check that started at CheckedAt failed. It is empty if it did not fail.
+	CheckFailure message.Message
 	CheckedAt    time.Time
 	// UnreadableCount is the number of backups for which that check found no identity.
 	UnreadableCount int
@@ -103,19 +109,21 @@ func (s Source) isProvenBy(b Backup, scheduleOf map[string]string) bool {
 
 // overdueAt returns the deadline for the schedule's next verified backup, and the message to report after it. Changing
 // or resuming the schedule does not make an old backup count as recent.
-func (s Source) overdueAt(lastVerified time.Time) (deadline time.Time, message string) {
-	message = fmt.Sprintf("EtcdBackupSchedule %q has missed %d runs. See its conditions, and those of its newest EtcdBackup.", s.Name, toleratedMissedRuns+1)
+func (s Source) overdueAt(lastVerified time.Time) (deadline time.Time, m message.Message) {
+	backUp := advice.MakeNewBackup.With("store", s.StoreName)
+	m = message.Newf("EtcdBackupSchedule %q has missed %d runs. See its conditions, and those of its newest EtcdBackup", s.Name, toleratedMissedRuns+1).
+		Advise(backUp)
 	if !s.EffectiveSince.After(lastVerified) {
-		return s.deadlineAfter(lastVerified), message
+		return s.deadlineAfter(lastVerified), m
 	}
 	deadline = s.deadlineAfter(s.EffectiveSince)
 	if lastVerified.IsZero() {
-		return deadline, message
+		return deadline, m
 	}
 	if ageLimit := maxTime(s.deadlineAfter(lastVerified), lastVerified.Add(maxAgeWithoutSchedule)); ageLimit.Before(deadline) {
-		return ageLimit, fmt.Sprintf("EtcdBackupSchedule %q makes the next one at its next run.", s.Name)
+		return ageLimit, message.Newf("EtcdBackupSchedule %q makes the next one at its next run", s.Name).Advise(backUp)
 	}
-	return deadline, message
+	return deadline, m
 }
 
 // deadlineAfter returns the time by which one of the runs after t must have produced a verified backup.
@@ -144,39 +152,38 @@ func HealthOf(backups []Backup, sources []Source, cluster Cluster, now time.Time
 	if hasVerified {
 		h.LastVerifiedTime, h.LastVerifiedName = verified.Created, verified.Name
 	}
-	overdueMessage := ""
+	var overdueMessage message.Message
 	if !cluster.isInactive() {
 		h.OverdueAt, overdueMessage = earliestDeadline(sources, backups, scheduleOf)
 	}
 	switch blocker := describeBlocker(backups, sources, scheduleOf, verified); {
 	case last.State == retention.Failed:
 		h.State, h.OverdueAt = HealthFailed, time.Time{}
-		h.Message = fmt.Sprintf("EtcdBackup %q has failed: %s %s", last.Name, cmp.Or(last.Failure, "See its conditions."), describeLastVerified(verified))
+		h.Message = message.Newf("EtcdBackup %q has failed", last.Name).Join(last.Failure).Note(describeLastVerified(verified))
 	case last.State == retention.Missing:
 		h.State, h.OverdueAt = HealthMissing, time.Time{}
-		h.Message = fmt.Sprintf("The data of EtcdBackup %q is missing in the store. See its condition Available, and make another one. %s",
-			last.Name, describeLastVerified(verified))
-	case blocker != "":
+		h.Message = message.Newf("The data of EtcdBackup %q is missing in the store. See its condition Available", last.Name).
+			Note(describeLastVerified(verified)).Advise(advice.MakeNewBackup.With("store", last.StoreName))
+	case !blocker.IsEmpty():
 		h.State, h.OverdueAt = HealthBlocked, time.Time{}
-		h.Message = blocker + " " + describeLastVerified(verified)
+		h.Message = blocker.Note(describeLastVerified(verified))
 	case !h.OverdueAt.IsZero() && !now.Before(h.OverdueAt):
 		h.State, h.OverdueAt = HealthOverdue, time.Time{}
-		h.Message = fmt.Sprintf("%s %s", describeLastVerified(verified), overdueMessage)
+		h.Message = message.New(describeLastVerified(verified)).Join(overdueMessage)
 	case !hasVerified:
 		h.Message = describeUnknownHealth(backups, sources, cluster)
 	default:
 		h.State = HealthRecent
-		h.Message = describeLastVerified(verified) + describeWaitingBackup(backups) +
-			describeIdleSchedules(sources, " No schedule makes new ones: apply an EtcdBackupSchedule.")
-		if i := slices.IndexFunc(sources, func(s Source) bool { return s.DrillFailure != "" }); i >= 0 {
+		h.Message = message.New(describeLastVerified(verified)).Note(describeWaitingBackup(backups)).Join(describeIdleSchedules(sources).AsNote())
+		if i := slices.IndexFunc(sources, func(s Source) bool { return !s.DrillFailure.IsEmpty() }); i >= 0 {
 			h.State = HealthDrillFailed
-			h.Message = fmt.Sprintf("The last drill of EtcdBackupSchedule %q failed. %s %s", sources[i].Name, sources[i].DrillFailure, h.Message)
+			h.Message = message.Newf("The last drill of EtcdBackupSchedule %q failed", sources[i].Name).Join(sources[i].DrillFailure).Join(h.Message.AsNote())
 		}
 	}
 	if i := slices.IndexFunc(sources, func(s Source) bool { return s.UnreadableCount > 0 }); i >= 0 {
-		h.Message += " " + describeUnreadable(sources[i].UnreadableCount)
+		h.Message = h.Message.Join(describeUnreadable(sources[i].UnreadableCount).AsNote())
 	}
-	return h.withFormerLineages(sources, cluster)
+	return h.withFormerLineages(sources)
 }
 
 // HasLastFailed reports whether the newest of the backups has failed.
@@ -185,25 +192,25 @@ func HasLastFailed(backups []Backup) bool {
 	return found && last.State == retention.Failed
 }
 
-// describeBlocker explains why a schedule or a backup cannot proceed, or returns "". A stalled manual backup counts only
+// describeBlocker explains why a schedule or a backup cannot proceed, or is empty. A stalled manual backup counts only
 // until a later backup is verified. A scheduled one always counts, because it holds up the later runs of its schedule.
-func describeBlocker(backups []Backup, sources []Source, scheduleOf map[string]string, verified Backup) string {
+func describeBlocker(backups []Backup, sources []Source, scheduleOf map[string]string, verified Backup) message.Message {
 	for _, s := range sources {
-		if s.Blocker != "" {
-			return fmt.Sprintf("EtcdBackupSchedule %q cannot make backups: %s", s.Name, s.Blocker)
+		if !s.Blocker.IsEmpty() {
+			return message.Newf("EtcdBackupSchedule %q cannot make backups", s.Name).Join(s.Blocker)
 		}
 		hasWorkedSince := func(b Backup) bool { return s.isProvenBy(b, scheduleOf) && b.Created.After(s.CheckedAt) }
-		if s.CheckFailure != "" && s.IdleCause == "" && !slices.ContainsFunc(backups, hasWorkedSince) {
-			return fmt.Sprintf("The last store check of EtcdBackupSchedule %q failed. %s", s.Name, s.CheckFailure)
+		if !s.CheckFailure.IsEmpty() && s.IdleCause == "" && !slices.ContainsFunc(backups, hasWorkedSince) {
+			return message.Newf("The last store check of EtcdBackupSchedule %q failed", s.Name).Join(s.CheckFailure)
 		}
 	}
 	b, ok := findNewest(backups, func(b Backup) bool {
-		return b.Blocker != "" && (scheduleOf[b.Name] != "" || b.Created.After(verified.Created))
+		return !b.Blocker.IsEmpty() && (scheduleOf[b.Name] != "" || b.Created.After(verified.Created))
 	})
 	if !ok {
-		return ""
+		return message.Message{}
 	}
-	return fmt.Sprintf("EtcdBackup %q is stalled: %s", b.Name, b.Blocker)
+	return message.Newf("EtcdBackup %q is stalled", b.Name).Join(b.Blocker)
 }
 
 // findLastFinished returns the newest finished backup, unless the last backup of an active schedule failed or is
@@ -227,7 +234,7 @@ func findLastFinished(backups []Backup, sources []Source, scheduleOf map[string]
 
 // earliestDeadline returns the time at which backups become overdue, and the message to report then. Each schedule has
 // its own deadline, because schedules may write to different stores.
-func earliestDeadline(sources []Source, backups []Backup, scheduleOf map[string]string) (earliest time.Time, overdueMessage string) {
+func earliestDeadline(sources []Source, backups []Backup, scheduleOf map[string]string) (earliest time.Time, overdueMessage message.Message) {
 	anyActive, lastChange := false, time.Time{}
 	for _, s := range sources {
 		lastChange = maxTime(lastChange, s.EffectiveSince)
@@ -236,13 +243,13 @@ func earliestDeadline(sources []Source, backups []Backup, scheduleOf map[string]
 		}
 		anyActive = true
 		lastOfSchedule, _ := findNewest(backups, func(b Backup) bool { return s.isProvenBy(b, scheduleOf) })
-		if deadline, message := s.overdueAt(lastOfSchedule.Created); earliest.IsZero() || deadline.Before(earliest) {
-			earliest, overdueMessage = deadline, message
+		if deadline, m := s.overdueAt(lastOfSchedule.Created); earliest.IsZero() || deadline.Before(earliest) {
+			earliest, overdueMessage = deadline, m
 		}
 	}
 	if last, _ := findNewest(backups, Backup.IsVerified); !anyActive {
 		lastChange = maxTime(lastChange, last.Created)
-		overdueMessage = "No EtcdBackupSchedule makes new ones: apply or resume one."
+		overdueMessage = describeIdleSchedules(sources)
 	}
 	if !anyActive && !lastChange.IsZero() {
 		return lastChange.Add(maxAgeWithoutSchedule), overdueMessage
@@ -268,27 +275,27 @@ func mapBackupsToSchedules(backups []Backup, sources []Source) map[string]string
 }
 
 // describeUnknownHealth returns the message for HealthUnknown, which explains when to expect the first verified backup.
-func describeUnknownHealth(backups []Backup, sources []Source, cluster Cluster) string {
+func describeUnknownHealth(backups []Backup, sources []Source, cluster Cluster) message.Message {
 	noBackupsMessage, unverifiedMessage := "This cluster has no backups.", "There is no verified backup yet."
 	if cluster.Restored {
 		unverifiedMessage = "There is no verified backup since the restore."
 		noBackupsMessage = unverifiedMessage
 	}
 	if detail := describeWaitingBackup(backups); detail != "" {
-		return unverifiedMessage + detail
+		return message.New(unverifiedMessage).Note(detail)
 	}
 	if running, ok := findNewest(backups, func(b Backup) bool { return b.State == retention.Running }); ok {
-		return fmt.Sprintf("%s EtcdBackup %q is running.", unverifiedMessage, running.Name)
+		return message.Newf("%s EtcdBackup %q is running.", unverifiedMessage, running.Name)
 	}
 	for _, s := range sources {
 		if s.IdleCause == "" && !s.NextRun.IsZero() {
-			return fmt.Sprintf("%s EtcdBackupSchedule %q makes one by %s.", unverifiedMessage, s.Name, formatTime(s.NextRun))
+			return message.Newf("%s EtcdBackupSchedule %q makes one by %s.", unverifiedMessage, s.Name, formatTime(s.NextRun))
 		}
 		if s.IdleCause == "" {
-			return fmt.Sprintf("%s EtcdBackupSchedule %q makes one.", unverifiedMessage, s.Name)
+			return message.Newf("%s EtcdBackupSchedule %q makes one.", unverifiedMessage, s.Name)
 		}
 	}
-	return noBackupsMessage + describeIdleSchedules(sources, " Apply an EtcdBackupSchedule.")
+	return message.New(noBackupsMessage).Join(describeIdleSchedules(sources))
 }
 
 // describeWaitingBackup returns a sentence about the newest backup that cannot start, or "" if there is none.
@@ -297,20 +304,21 @@ func describeWaitingBackup(backups []Backup) string {
 	if !ok {
 		return ""
 	}
-	return fmt.Sprintf(" EtcdBackup %q cannot begin (%s): see its condition Complete.", b.Name, b.WaitReason)
+	return fmt.Sprintf("EtcdBackup %q cannot begin (%s). See its condition Complete.", b.Name, b.WaitReason)
 }
 
-// describeIdleSchedules explains why no schedule creates backups. It returns "" if any schedule is active, and
-// noScheduleMessage if there is no schedule.
-func describeIdleSchedules(sources []Source, noScheduleMessage string) string {
-	message := ""
+// describeIdleSchedules explains why no schedule creates backups. It is empty if any schedule is active.
+func describeIdleSchedules(sources []Source) (m message.Message) {
+	if len(sources) == 0 {
+		return message.New("No schedule makes backups", advice.ApplyBackupSchedule)
+	}
 	for _, s := range sources {
 		if s.IdleCause == "" {
-			return ""
+			return message.Message{}
 		}
-		message += fmt.Sprintf(" EtcdBackupSchedule %q %s.", s.Name, s.IdleCause)
+		m = m.Join(message.Newf("EtcdBackupSchedule %q %s", s.Name, s.IdleCause)).Advise(s.IdleAdvice...)
 	}
-	return cmp.Or(message, noScheduleMessage)
+	return m
 }
 
 func describeLastVerified(b Backup) string {

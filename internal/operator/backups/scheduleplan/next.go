@@ -8,6 +8,8 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/retention"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
@@ -29,32 +31,31 @@ func Next(o Observation, now time.Time) Decision {
 	switch {
 	case o.Deleting:
 		return Decision{}
-	case o.SpecError != "":
-		return reportNotScheduled(reason.BadSchedule, "spec.%s. No backup is made until you correct it.", o.SpecError)
+	case !o.SpecError.IsEmpty():
+		return reportNotScheduled(reason.BadSchedule, o.SpecError.Note("No backup is made until that is fixed"))
 	case o.Schedule.Suspended:
-		d := reportNotScheduled(reason.Suspended, "spec.suspend is true, so no backup is made or deleted. Set it to false to continue.")
-		d.Warn = false
-		return d
+		return Decision{Reason: reason.Suspended,
+			Message: message.New("spec.suspend is true, so no backup is made or deleted", advice.ResumeSchedule.With("schedule", o.Schedule.Schedule))}
 	case !c.Found:
-		return reportNotScheduled(reason.ClusterNotFound, "There is no EtcdCluster %q in this namespace, so no backup is made or deleted. "+
-			"Create the cluster, or delete the schedule if it is no longer needed: its backups stay.", c.Name)
+		return reportNotScheduled(reason.ClusterNotFound,
+			message.Newf("There is no EtcdCluster %q in this namespace, so no backup is made or deleted", c.Name).Advise(advice.CreateSourceCluster))
 	case !c.Formed:
-		return reportNotScheduled(reason.ClusterNotReady, "EtcdCluster %q is not formed yet. Backups are made once it is.", c.Name)
+		return reportNotScheduled(reason.ClusterNotReady, message.Newf("EtcdCluster %q is not formed yet. Backups are made once it is", c.Name))
 	case c.Fenced:
-		return reportNotScheduled(reason.ClusterNotReady, "A move has stopped the writes of EtcdCluster %q. Backups are made once it accepts writes.", c.Name)
+		return reportNotScheduled(reason.ClusterNotReady,
+			message.Newf("A move has stopped the writes of EtcdCluster %q. Backups are made once it accepts writes", c.Name))
 	case c.Hibernated:
 		return o.planHibernated(now)
 	case o.StoreProblem != nil:
-		return reportNotScheduled(o.StoreProblem.Reason, "%s. Backups are made once that is fixed.", o.StoreProblem.Message)
+		return reportNotScheduled(o.StoreProblem.Reason, o.StoreProblem.Message.Note("Backups are made once that is fixed"))
 	}
 	d := o.createIfDue(now)
-	if d.Action == Make && o.CreateError != "" { // Retention continues, because it may free the exhausted quota.
-		d = reportNotScheduled(reason.BackupRefused, "Kubernetes refuses the backup that is due: %s. Quorate tries again. "+
-			"If a quota is used up, raise it, or let spec.retention keep fewer backups.", o.CreateError)
+	if d.Action == Make && !o.CreateError.IsEmpty() { // Retention continues, because it may free the exhausted quota.
+		d = reportNotScheduled(reason.BackupRefused, o.CreateError.Note("Quorate tries again"))
 		d.RequeueAfter = time.Minute
 	}
 	if p := o.TemplateProblem; p != nil { // A due backup is still created. It starts as soon as the problem is fixed.
-		d.Scheduled, d.Warn, d.Reason, d.Message = false, true, p.Reason, p.Message+". Backups are made once that is fixed."
+		d.Scheduled, d.Warn, d.Reason, d.Message = false, true, p.Reason, p.Message.Note("Backups are made once that is fixed")
 	}
 	if d.Action == None {
 		o.dropOutdated(&d)
@@ -71,9 +72,10 @@ func Next(o Observation, now time.Time) Decision {
 // planHibernated makes and deletes no backup. It still checks the store and its keys, because a disaster would need them.
 func (o Observation) planHibernated(now time.Time) Decision {
 	if p := o.TemplateProblem; p != nil {
-		return reportNotScheduled(p.Reason, "%s. Until that is fixed, the backups may be unusable.", p.Message)
+		return reportNotScheduled(p.Reason, p.Message.Note("Until that is fixed, the backups may be unusable"))
 	}
-	d := reportNotScheduled(reason.ClusterNotReady, "EtcdCluster %q is hibernated. Backups are made once its spec.hibernated is false.", o.Cluster.Name)
+	d := reportNotScheduled(reason.ClusterNotReady,
+		message.Newf("EtcdCluster %q is hibernated. Backups are made once it wakes", o.Cluster.Name).Advise(advice.Wake))
 	if o.StoreCheck.ChecksRecovery {
 		o.checkStore(&d, now)
 	}
@@ -85,7 +87,7 @@ func (o Observation) createIfDue(now time.Time) Decision {
 	state := timetable.State{Created: o.Created, EffectiveSince: o.EffectiveSince, StartedSlots: o.StartedSlots, Running: o.RunningBackups()}
 	s := timetable.Next(o.Schedule, state, now)
 	d := Decision{
-		Scheduled: true, Reason: s.Reason, Message: s.Message, NextRun: s.NextRun, RequeueAfter: s.RequeueAfter,
+		Scheduled: true, Reason: s.Reason, Message: message.New(s.Message), NextRun: s.NextRun, RequeueAfter: s.RequeueAfter,
 		Warn: s.Reason == reason.Missed,
 	}
 	// The jitter is subtracted so that no slot counts as started before it is due.
@@ -95,14 +97,15 @@ func (o Observation) createIfDue(now time.Time) Decision {
 	case o.Archive.Delay:
 		return d
 	case s.Outcome == timetable.Run:
-		d.ActionReason, d.ActionMessage = d.Reason, s.Message
+		d.ActionReason, d.ActionMessage = d.Reason, d.Message
 		if current.Sub(s.Slot) <= MaxStartDelay/2 { // The name of a late run states the current time.
 			slots = append(slots, s.Slot)
 		}
 	case o.ScopeChanged && len(state.Running) == 0:
-		d.ActionReason, d.ActionMessage = reason.StoreOrTimelineChanged, "A backup is made at once, because the cluster has a new timeline or its store has changed."
+		d.ActionReason, d.ActionMessage = reason.StoreOrTimelineChanged,
+			message.New("A backup is made at once, because the cluster has a new timeline or its store has changed")
 	case o.Archive.BaseDue && len(state.Running) == 0:
-		d.ActionReason, d.ActionMessage = reason.ArchiveBase, "A backup is made at once, because the archive needs a base."
+		d.ActionReason, d.ActionMessage = reason.ArchiveBase, message.New("A backup is made at once, because the archive needs a base")
 	default:
 		return d
 	}
@@ -115,8 +118,8 @@ func (o Observation) createIfDue(now time.Time) Decision {
 			return d
 		}
 	}
-	d.Warn, d.RequeueAfter, d.ActionReason, d.ActionMessage = true, time.Minute, "", ""
-	d.Message = "A backup is due, but other EtcdBackups have its name and those of the next minutes. It is made once a name is free."
+	d.Warn, d.RequeueAfter, d.ActionReason, d.ActionMessage = true, time.Minute, "", message.Message{}
+	d.Message = message.New("A backup is due, but other EtcdBackups have its name and those of the next minutes. It is made once a name is free")
 	return d
 }
 
@@ -130,10 +133,10 @@ func (o Observation) dropOutdated(d *Decision) {
 			d.RequeueAfter = time.Second
 		case b.State == retention.Failed:
 			d.Action, d.Backup, d.ActionReason = Delete, b.Name, reason.Retention
-			d.ActionMessage = fmt.Sprintf("EtcdBackup %q is deleted: it could not begin near the time in its name. It has no data.", b.Name)
+			d.ActionMessage = message.Newf("EtcdBackup %q is deleted: it could not begin near the time in its name. It has no data.", b.Name)
 		default:
 			d.Action, d.Backup, d.ActionReason = Delete, b.Name, reason.TemplateChanged
-			d.ActionMessage = fmt.Sprintf("EtcdBackup %q is deleted: it could not begin, and spec.template or the store has changed since. It has no data.", b.Name)
+			d.ActionMessage = message.Newf("EtcdBackup %q is deleted: it could not begin, and spec.template or the store has changed since. It has no data.", b.Name)
 		}
 	}
 }
@@ -154,11 +157,11 @@ func (o Observation) pruneExpired(d *Decision, now time.Time) {
 	if len(stuck) > 0 {
 		first := slices.MinFunc(stuck, func(a, b Backup) int { return strings.Compare(a.Name, b.Name) })
 		d.Warn = true
-		d.Message += fmt.Sprintf(" EtcdBackup %q is being deleted since %s, but its data is still there: see its condition DataDeleted.",
-			first.Name, formatTime(first.DeletingSince))
+		d.Message = d.Message.Note(fmt.Sprintf("EtcdBackup %q is being deleted since %s, but its data is still there. See its condition DataDeleted",
+			first.Name, formatTime(first.DeletingSince)))
 	}
 	if len(stuck) > 1 {
-		d.Message += fmt.Sprintf(" %d deletions are stuck in all.", len(stuck))
+		d.Message = d.Message.Note(fmt.Sprintf("%d deletions are stuck in all", len(stuck)))
 	}
 	backups := o.excludeExempt(d)
 	candidates := make([]retention.Backup, 0, len(backups))
@@ -172,9 +175,9 @@ func (o Observation) pruneExpired(d *Decision, now time.Time) {
 			continue
 		}
 		d.Action, d.Backup, d.ActionReason = Delete, v.Backup.Name, reason.Retention
-		d.ActionMessage = fmt.Sprintf("EtcdBackup %q is deleted: %s.", v.Backup.Name, v.Reason)
+		d.ActionMessage = message.Newf("EtcdBackup %q is deleted: %s.", v.Backup.Name, v.Reason)
 		if retainData[v.Backup.Name] {
-			d.ActionMessage += " Its whenExpired is Retain: the data stays in the store."
+			d.ActionMessage = d.ActionMessage.Note("Its whenExpired is Retain: the data stays in the store")
 		}
 	}
 }
@@ -182,17 +185,17 @@ func (o Observation) pruneExpired(d *Decision, now time.Time) {
 // excludeExempt returns the backups to which retention applies, and mentions the exempt ones in the message.
 func (o Observation) excludeExempt(d *Decision) []Backup {
 	backups := excludeDeleting(o.Backups)
-	total := len(backups)
+	total, canAdopt := len(backups), slices.ContainsFunc(backups, func(b Backup) bool { return b.isExempt() && !b.OtherLineage })
 	backups = slices.DeleteFunc(backups, Backup.isExempt)
 	if n := total - len(backups); n > 0 {
-		d.Message += fmt.Sprintf(" Retention skips backups that are inherited or of another lineage (%d): "+
-			"see https://github.com/quorate/quorate/blob/main/docs/backup.md#how-older-backups-expire", n)
+		d.Message = d.Message.Note(fmt.Sprintf("Retention skips backups that are inherited or of another lineage (%d)", n)).
+			Advise(advice.AdoptBackups.Proven().If(canAdopt))
 	}
 	return backups
 }
 
-func reportNotScheduled(why reason.Reason, format string, args ...any) Decision {
-	return Decision{Reason: why, Message: fmt.Sprintf(format, args...), Warn: true}
+func reportNotScheduled(why reason.Reason, m message.Message) Decision {
+	return Decision{Reason: why, Message: m, Warn: true}
 }
 
 func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/retention"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
@@ -13,10 +14,9 @@ import (
 type Observation struct {
 	// Deleting is true if the schedule is being deleted.
 	Deleting bool
-	// Schedule is the desired schedule. If the spec is invalid, Schedule has no Slots, and SpecError describes the
-	// error, starting with the field's path below spec.
+	// Schedule is the desired schedule. If the spec is invalid, Schedule has no Slots, and SpecError describes the error.
 	Schedule  timetable.Spec
-	SpecError string
+	SpecError message.Message
 	Policy    retention.Policy
 	Cluster   Cluster
 	// Created is the creation time of the schedule. EffectiveSince is when its current settings took effect.
@@ -35,18 +35,18 @@ type Observation struct {
 	StoreCheck StoreCheck
 	// BackupsInUse names the backups that a restore, a drill or a disaster recovery needs. Retention does not delete them.
 	BackupsInUse []string
-	// CreateError is the message with which the API server just rejected the due EtcdBackup, or empty.
-	CreateError string
+	// CreateError is empty unless the API server just rejected the due EtcdBackup.
+	CreateError message.Message
 	// TemplateProblem is why no backup from spec.template could start now, or nil.
 	TemplateProblem *Problem
 	// StoreProblem is why there is no EtcdBackupStore to write to, or nil.
 	StoreProblem *Problem
 }
 
-// Problem is a reason with a message that has no final period.
+// Problem is a reason with its message.
 type Problem struct {
 	Reason  reason.Reason
-	Message string
+	Message message.Message
 }
 
 // Cluster is the observed state of the cluster to back up.
@@ -79,18 +79,18 @@ type Backup struct {
 	Outdated bool
 	// WaitReason is the reason why the backup cannot start. It is empty if the backup is running or finished.
 	WaitReason string
-	// Blocker explains in full sentences why an unfinished backup is stalled. It is empty if the wait may end by itself.
-	Blocker string
-	// Failure explains in full sentences why the backup failed.
-	Failure string
+	// Blocker explains why an unfinished backup is stalled. It is empty if the wait may end by itself.
+	Blocker message.Message
+	// Failure explains why the backup failed.
+	Failure message.Message
 	// Inherited is true if another EtcdBackup made the data, and Adopted if a user has allowed its deletion nevertheless.
 	Inherited, Adopted bool
 	// OtherLineage is true if the data may be that of another cluster with the same name.
 	OtherLineage bool
 	// Manual is true if no schedule has made the backup, whatever its name says.
 	Manual bool
-	// Store is the URL of the backup's store, or empty until it has started.
-	Store string
+	// Store is the URL of the backup's store, and StoreName its name. Both are empty until it has started.
+	Store, StoreName string
 	// Revision is the revision in the manifest of a complete backup.
 	Revision int64
 }

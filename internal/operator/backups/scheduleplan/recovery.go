@@ -2,8 +2,9 @@ package scheduleplan
 
 import (
 	"fmt"
-	"strconv"
-	"strings"
+
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 )
 
 // Recovery is what is known about the disaster recovery of a cluster whose bootstrap continues from a store.
@@ -16,6 +17,9 @@ type Recovery struct {
 	NamesOneBackup, NamesOtherData bool
 	// Scheduled is true if an active schedule of the cluster writes to the store.
 	Scheduled bool
+	// OwnStore names a store that an active schedule of the cluster writes to, and SuspendedSchedule a schedule that would write to
+	// Store. Each may be empty.
+	OwnStore, SuspendedSchedule string
 	// HasBackup is true if the store has a verified backup of the cluster's timeline.
 	HasBackup bool
 	// Checked is true if a Job has selected a backup with the current settings. Problem is its objection, or empty.
@@ -25,48 +29,54 @@ type Recovery struct {
 
 // WithRecovery returns the health of a cluster that is expected to come back from its manifest alone.
 func (h Health) WithRecovery(r Recovery, cluster Cluster) Health {
-	var cause string
+	var cause message.Message
+	useOwnStore := r.adviseOwnStore()
 	switch {
 	case !cluster.Formed, r.NamesOneBackup && h.LastVerifiedName == "":
 		return h
 	case r.NamesOneBackup:
-		cause = "it always restores the same storedName or file. Set spec.bootstrap.restore to {}"
+		cause = message.New("It always restores the same storedName or file", useOwnStore)
 	case !r.StoreFound:
-		cause = fmt.Sprintf("it reads EtcdBackupStore %q, which does not exist. Create it", r.Store)
+		cause = message.Newf("It reads EtcdBackupStore %q, which does not exist", r.Store).Advise(useOwnStore, advice.CreateStore.With("store", r.Store))
 	case r.ReadOnly:
-		cause = fmt.Sprintf("it reads EtcdBackupStore %q, which is read-only. "+
-			"Set spec.bootstrap.restore to {}, and spec.storeName to the cluster's own store", r.Store)
+		cause = message.Newf("It reads EtcdBackupStore %q, which is read-only", r.Store).Advise(useOwnStore, advice.ApplyBackupSchedule.If(r.OwnStore == ""))
 	case !r.Scheduled:
-		cause = fmt.Sprintf("it reads EtcdBackupStore %q, and no active EtcdBackupSchedule of this cluster writes there. "+
-			"Apply or resume one, and name the store only in spec.storeName of the cluster", r.Store)
+		cause = message.Newf("It reads EtcdBackupStore %q, and no active EtcdBackupSchedule of this cluster writes there", r.Store).Advise(useOwnStore,
+			advice.ResumeSchedule.With("schedule", r.SuspendedSchedule).If(r.SuspendedSchedule != ""),
+			advice.ApplyBackupSchedule.If(r.OwnStore+r.SuspendedSchedule == ""))
 	case r.Problem != "" && h.State != HealthDescendant: // That message already has the cause and the advice.
-		cause = strings.TrimSuffix(r.Problem, ".")
+		cause = message.New("The check reports: "+message.Clause(r.Problem), useOwnStore.If(r.NamesOtherData), advice.ListStoredBackups.With("store", r.Store))
 	case h.State != HealthRecent:
 		return h
 	case !r.HasBackup:
-		cause = fmt.Sprintf("it reads EtcdBackupStore %q, which has no backup of this cluster yet. Wait for the schedule, "+
-			"or run `kubectl quorate backup %s --store %s`", r.Store, cluster.Name, r.Store)
+		cause = message.Newf("It reads EtcdBackupStore %q, which has no backup of this cluster yet", r.Store).Advise(advice.MakeNewBackup.With("store", r.Store))
 	case !r.Checked:
-		return h.withProblem(HealthCheckingRecovery, "It is not checked yet whether spec.bootstrap would restore the newest backup.")
+		return h.withProblem(HealthCheckingRecovery, message.New("It is not checked yet whether spec.bootstrap would restore the newest backup"))
 	default:
-		h.Message += " spec.bootstrap would restore the newest backup in EtcdBackupStore " + strconv.Quote(r.Store) + "."
+		h.Message = h.Message.Note(fmt.Sprintf("spec.bootstrap would restore the newest backup in EtcdBackupStore %q", r.Store))
 		return h
 	}
-	if r.NamesOtherData || r.ReadOnly {
-		cause += ". If this cluster is meant to be a copy, set spec.bootstrap.copy instead"
-	}
-	return h.withProblem(HealthRecoveryBroken, "After a disaster, spec.bootstrap would not restore the newest backup: "+cause+".")
+	return h.withProblem(HealthRecoveryBroken, message.New("After a disaster, spec.bootstrap would not restore the newest backup").
+		Join(cause).Advise(advice.DeclareCopy.If(r.NamesOtherData || r.ReadOnly)))
 }
 
-// WithoutRecovery returns the health of a cluster whose bootstrap is a copy's, or names an EtcdBackup or a PVC. That is no fault, but the
-// message must not suggest a way back.
-func (h Health) WithoutRecovery(isCopy bool) Health {
+// adviseOwnStore returns how to point the bootstrap to the backups that the cluster makes, or no advice.
+func (r Recovery) adviseOwnStore() advice.Advice {
+	if r.NamesOtherData {
+		return advice.RecoverNewestBackup.With("store", r.OwnStore)
+	}
+	return advice.RecoverFromScheduledStore.With("store", r.OwnStore).If(r.OwnStore != "" && r.OwnStore != r.Store)
+}
+
+// WithoutRecovery returns the health of a cluster whose bootstrap is a copy's, is a move, or names an EtcdBackup or a PVC. That is no
+// fault, but the message must not suggest a way back. a is the advice for a cluster that is no copy.
+func (h Health) WithoutRecovery(isCopy bool, a advice.Advice) Health {
 	switch {
 	case h.State != HealthRecent:
 	case isCopy:
-		h.Message += " This cluster is a copy: after a disaster, spec.bootstrap would not restore its own backups."
+		h.Message = h.Message.Note("This cluster is a copy: after a disaster, spec.bootstrap would not restore its own backups")
 	default:
-		h.Message += " To let spec.bootstrap restore the newest backup after a disaster, set its restore to {}, and name the store in spec.storeName."
+		h.Message = h.Message.Note("After a disaster, spec.bootstrap would not restore the newest backup").Advise(a)
 	}
 	return h
 }

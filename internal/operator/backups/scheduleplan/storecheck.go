@@ -7,6 +7,8 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/retention"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 )
 
 // storeCheckInterval is the time between two store checks.
@@ -38,8 +40,8 @@ type StoreCheck struct {
 	Finished  bool
 	// Outdated is true if the pod of the Job does not run, and the inputs have changed since.
 	Outdated bool
-	// Failure explains in full sentences why the check has no result.
-	Failure string
+	// Failure explains why the check has no result.
+	Failure message.Message
 	// RemovedCount is the number of leftover objects and uploads that the Job removed.
 	RemovedCount int
 	// CleanupRefusal is the Job's message if the store did not let it remove leftovers.
@@ -48,8 +50,8 @@ type StoreCheck struct {
 	Missing, Present []string
 	// OtherActiveBackups names the cluster's backups outside this schedule that are being created or deleted.
 	OtherActiveBackups []string
-	// CreateError is the message with which the API server just rejected the Job, or empty.
-	CreateError string
+	// CreateError is empty unless the API server just rejected the Job.
+	CreateError message.Message
 }
 
 // hasUnrecordedJob reports whether a Job exists whose result is not in the status yet.
@@ -74,12 +76,12 @@ func (o Observation) checkStore(d *Decision, now time.Time) {
 	case !o.isStoreCheckDue(now):
 	case now.Sub(check.LastRecordedStart).Abs() < 2*time.Second: // Jobs are told apart by their creation time, in whole seconds.
 		d.RequeueAfter = time.Second
-	case check.CreateError != "":
+	case !check.CreateError.IsEmpty():
 		d.Warn, d.RequeueAfter = true, min(d.RequeueAfter, time.Minute)
-		d.Message += fmt.Sprintf(" Kubernetes refuses the Job that checks the store: %s. Fix that; Quorate tries again.", check.CreateError)
+		d.Message = d.Message.Join(check.CreateError.Note("Quorate tries again").AsNote())
 	default:
 		d.Action, d.ActionReason = CheckStore, reason.CheckingStore
-		d.ActionMessage = "Checking the store for missing backups, and for data that failed attempts left behind."
+		d.ActionMessage = message.New("Checking the store for missing backups, and for data that failed attempts left behind")
 	}
 }
 
@@ -117,48 +119,54 @@ func (o Observation) markAvailability(d *Decision) bool {
 		switch {
 		case b.State == retention.Complete && slices.Contains(o.StoreCheck.Missing, b.Name):
 			d.Action, d.Backup, d.ActionReason = Mark, b.Name, reason.MissingInStore
-			d.ActionMessage = fmt.Sprintf("The data of EtcdBackup %q is missing in the store: somebody deleted it there, or it is another store. "+
-				"It no longer counts as a backup. Bring the data back, or delete the EtcdBackup. The store is checked again within a week.", b.Name)
+			d.ActionMessage = DescribeMissingData(b.Name)
 			return true
 		case b.State == retention.Missing && slices.Contains(o.StoreCheck.Present, b.Name):
 			d.Action, d.Backup, d.ActionReason = Mark, b.Name, reason.InStore
-			d.ActionMessage = fmt.Sprintf("The data of EtcdBackup %q is in the store again. It counts as a backup.", b.Name)
+			d.ActionMessage = message.Newf("The data of EtcdBackup %q is in the store again. It counts as a backup.", b.Name)
 			return true
 		}
 	}
 	return false
 }
 
+// DescribeMissingData returns the message of the condition Available for an EtcdBackup that a check has not found.
+func DescribeMissingData(backup string) message.Message {
+	return message.Newf("The data of EtcdBackup %q is missing in the store, so it no longer counts as a backup. It was deleted there, "+
+		"or the URL leads to another store now. The store is checked again within a week", backup).
+		Advise(advice.CopyBackupBack, advice.DeleteBackupObject.With("backup", backup))
+}
+
 // Summary returns the result of the check as a reason and a message.
-func (c StoreCheck) Summary() (reason.Reason, string) {
-	if c.Failure != "" {
-		return reason.StoreCheckFailed, fmt.Sprintf("The store could not be checked: %s It is checked again within ten minutes.", c.Failure)
+func (c StoreCheck) Summary() (reason.Reason, message.Message) {
+	if !c.Failure.IsEmpty() {
+		return reason.StoreCheckFailed, c.Failure.Note("The store is checked again within ten minutes")
 	}
-	cleanupMessage := "Failed attempts left nothing behind in the store."
+	m := message.New("Failed attempts left nothing behind in the store")
 	if c.RemovedCount > 0 {
-		cleanupMessage = fmt.Sprintf("%d objects and uploads of failed attempts were removed from the store.", c.RemovedCount)
+		m = message.Newf("%d objects and uploads of failed attempts were removed from the store", c.RemovedCount)
 	}
 	if c.CleanupRefusal != "" {
-		cleanupMessage = fmt.Sprintf("Leftovers of failed attempts may remain: %s.", c.CleanupRefusal)
+		m = message.New("Leftovers of failed attempts may remain: " + message.Clause(c.CleanupRefusal))
 	}
 	if c.UnreadableCount > 0 {
-		cleanupMessage += " " + describeUnreadable(c.UnreadableCount)
+		m = m.Join(describeUnreadable(c.UnreadableCount))
 	}
 	if c.UnknownFormatCount > 0 {
-		cleanupMessage += fmt.Sprintf(" This release cannot restore or delete %d of the backups and segments, because their format is newer. "+
-			"Upgrade Quorate to the release that wrote them, or a later one.", c.UnknownFormatCount)
+		m = m.Join(message.Newf("This release cannot restore or delete %d of the backups and segments, because their format is newer", c.UnknownFormatCount)).
+			Advise(advice.UpgradeForNewerFormat)
 	}
 	if n := len(c.Missing); n > 0 {
-		return reason.MissingInStore, fmt.Sprintf("%s Of %d backups %d are missing. See the condition Available of EtcdBackup %q.",
-			cleanupMessage, n+len(c.Present), n, slices.Min(c.Missing))
+		return reason.MissingInStore,
+			m.Warn(fmt.Sprintf("Of %d backups %d are missing. See the condition Available of EtcdBackup %q", n+len(c.Present), n, slices.Min(c.Missing)))
 	}
 	if len(c.Present) == 0 {
-		return reason.StoreChecked, "The store can be read. " + cleanupMessage
+		return reason.StoreChecked, message.New("The store can be read").Join(m)
 	}
-	return reason.StoreChecked, fmt.Sprintf("%s All backups are there (%d).", cleanupMessage, len(c.Present))
+	return reason.StoreChecked, m.Note(fmt.Sprintf("All backups are there (%d)", len(c.Present)))
 }
 
 // describeUnreadable returns the warning about backups whose private key is not in the store's Secret.
-func describeUnreadable(count int) string {
-	return fmt.Sprintf("The store's Secret lacks the private key of %d of the backups: add the former keys to its identities.", count)
+func describeUnreadable(count int) message.Message {
+	return message.Newf("The store's Secret lacks the private key of %d of the backups", count).Advise(advice.AddFormerIdentities)
 }

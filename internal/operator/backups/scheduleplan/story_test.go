@@ -2,6 +2,7 @@ package scheduleplan
 
 import (
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -11,7 +12,9 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/retention"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
+	"github.com/quorate/quorate/test/cure"
 )
 
 // TestStories verifies the decisions in testdata/*.txt. Run it with -rewrite to update the
@@ -63,7 +66,7 @@ func TestStories(t *testing.T) {
 				key, value, _ := strings.Cut(strings.TrimSpace(line), " ")
 				s.applyInput(key, value)
 			}
-			if s.SpecError == "" {
+			if s.SpecError.IsEmpty() {
 				s.Schedule.Slots = mustParseCron(t, s.slots, s.zone)
 				s.Policy.Zone = s.Schedule.Slots.Zone()
 			}
@@ -102,7 +105,7 @@ func (s *story) applyInput(key, value string) {
 	case "last":
 		s.LastBackup = value
 	case "malformed":
-		s.SpecError = value
+		s.SpecError = message.New("spec." + value)
 	case "suspended":
 		s.Schedule.Suspended = true
 	case "immediate":
@@ -131,18 +134,19 @@ func (s *story) applyInput(key, value string) {
 		s.setStoreCheck(strings.Fields(value))
 	case "look-failed":
 		startedAt, failure, _ := strings.Cut(value, " ")
-		s.StoreCheck.StartedAt, s.StoreCheck.Finished, s.StoreCheck.Failure = mustParseTime(s.t, startedAt), true, failure
+		s.StoreCheck.StartedAt, s.StoreCheck.Finished = mustParseTime(s.t, startedAt), true
+		s.StoreCheck.Failure = message.New("The store could not be checked: " + failure)
 	case "changed":
 		s.ScopeChanged = true
 	case "taken":
 		s.TakenSlots = append(s.TakenSlots, mustParseTime(s.t, value))
 	case "no-store":
-		s.StoreProblem = &Problem{reason.StoreNotFound, value}
+		s.StoreProblem = &Problem{reason.StoreNotFound, message.New(value)}
 	case "recovery":
 		flags, problem, _ := strings.Cut(value, ": ")
 		has := func(flag string) bool { return strings.Contains(flags, flag) }
 		s.recovery = &Recovery{
-			Store: "backups", StoreFound: !has("no-store"), Scheduled: !has("unscheduled"), HasBackup: !has("empty"), Checked: !has("unchecked"),
+			Store: "backups", OwnStore: "main", StoreFound: !has("no-store"), Scheduled: !has("unscheduled"), HasBackup: !has("empty"), Checked: !has("unchecked"),
 			NamesOneBackup: has("named"), NamesOtherData: has("named"), Problem: problem,
 		}
 	case "new-scope":
@@ -158,15 +162,15 @@ func (s *story) applyInput(key, value string) {
 		name, slots, _ := strings.Cut(value, " ")
 		s.sources = append(s.sources, Source{Name: name, Slots: mustParseCron(s.t, slots, ""), EffectiveSince: s.Created})
 	case "bad-secret":
-		s.TemplateProblem = &Problem{reason.SecretInvalid, value}
+		s.TemplateProblem = &Problem{reason.SecretInvalid, message.New(value)}
 	case "blocked":
 		name, blocker, _ := strings.Cut(value, " ")
-		s.sources = append(s.sources, Source{Name: name, Slots: mustParseCron(s.t, s.slots, ""), EffectiveSince: s.Created, Blocker: blocker})
+		s.sources = append(s.sources, Source{Name: name, Slots: mustParseCron(s.t, s.slots, ""), EffectiveSince: s.Created, Blocker: message.New(blocker)})
 	case "wanted":
 		s.BackupsInUse = append(s.BackupsInUse, value)
 	case "drill":
 		name, failure, _ := strings.Cut(value, " ")
-		s.sources = append(s.sources, Source{Name: name, Slots: mustParseCron(s.t, s.slots, ""), EffectiveSince: s.Created, DrillFailure: failure})
+		s.sources = append(s.sources, Source{Name: name, Slots: mustParseCron(s.t, s.slots, ""), EffectiveSince: s.Created, DrillFailure: message.New(failure)})
 	case "idle":
 		name, cause, _ := strings.Cut(value, " ")
 		s.sources = append(s.sources, Source{Name: name, IdleCause: cause})
@@ -220,12 +224,12 @@ func (s *story) setStoreCheck(words []string) {
 }
 
 func (s *story) addBackup(words []string) {
-	b := Backup{Backup: retention.Backup{Name: words[0], Created: mustParseTime(s.t, words[1]), State: retention.Complete}}
+	b := Backup{StoreName: "main", Backup: retention.Backup{Name: words[0], Created: mustParseTime(s.t, words[1]), State: retention.Complete}}
 	switch words[2] {
 	case "running":
 		b.State = retention.Running
 	case "failed":
-		b.State, b.Failure = retention.Failed, "The store is full. Fix the cause, then make another EtcdBackup."
+		b.State, b.Failure = retention.Failed, message.New("The store is full")
 	case "missing":
 		b.State, b.Verified = retention.Missing, retention.Hash
 	case "hash":
@@ -241,7 +245,7 @@ func (s *story) addBackup(words []string) {
 			b.WaitReason = why
 		}
 		if word == "stalled" {
-			b.Blocker = "The Job's pod does not run."
+			b.Blocker = message.New("The Job's pod does not run")
 		}
 		b.Inherited, b.Adopted = b.Inherited || word == "inherited", b.Adopted || word == "adopted"
 		b.OtherLineage = b.OtherLineage || word == "other-lineage"
@@ -257,7 +261,7 @@ func (s *story) addBackup(words []string) {
 // decide calls Next. It verifies that Next is deterministic, and repeats neither a backup nor a recorded store check.
 func (s *story) decide(now time.Time) Decision {
 	d := Next(s.Observation, now)
-	if repeated := Next(s.Observation, now); repeated != d {
+	if repeated := Next(s.Observation, now); !reflect.DeepEqual(repeated, d) {
 		s.t.Fatalf("Next is not deterministic: got %+v and %+v", d, repeated)
 	}
 	if following := Next(s.AfterAction(d, now), now); d.Action == Make && following.Action == Make {
@@ -277,10 +281,13 @@ func (s *story) evaluateHealth(now time.Time) Health {
 	if sources[0].Name == "none" {
 		sources = nil
 	}
+	for i := range sources {
+		sources[i].StoreName = "main"
+	}
 	h := HealthOf(s.Backups, sources, s.Cluster, now)
 	if !h.OverdueAt.IsZero() {
 		// The health must stay the same until OverdueAt, and be overdue from then on.
-		if beforeDeadline := HealthOf(s.Backups, sources, s.Cluster, h.OverdueAt.Add(-time.Second)); beforeDeadline != h {
+		if beforeDeadline := HealthOf(s.Backups, sources, s.Cluster, h.OverdueAt.Add(-time.Second)); !reflect.DeepEqual(beforeDeadline, h) {
 			s.t.Fatalf("before %s the health changes to %+v", h.OverdueAt, beforeDeadline)
 		}
 		if atDeadline := HealthOf(s.Backups, sources, s.Cluster, h.OverdueAt); atDeadline.State != HealthOverdue {
@@ -294,12 +301,12 @@ func (s *story) evaluateHealth(now time.Time) Health {
 }
 
 func formatDecision(d Decision) string {
-	if d == (Decision{}) {
+	if reflect.DeepEqual(d, Decision{}) {
 		return "nothing\n"
 	}
 	var out strings.Builder
 	if d.Action != None {
-		fmt.Fprintf(&out, "%s %s: %s\n", d.Action, d.Backup, d.ActionMessage)
+		fmt.Fprintf(&out, "%s %s: %s\n", d.Action, d.Backup, cure.Format(d.ActionMessage))
 	}
 	fmt.Fprintf(&out, "Scheduled=%v %s", d.Scheduled, d.Reason)
 	if d.Warn {
@@ -308,7 +315,7 @@ func formatDecision(d Decision) string {
 	if d.RequeueAfter > 0 {
 		fmt.Fprintf(&out, " after=%s", d.RequeueAfter)
 	}
-	fmt.Fprintf(&out, "\n    %s\n", d.Message)
+	fmt.Fprintf(&out, "\n    %s\n", cure.Format(d.Message))
 	return out.String()
 }
 
@@ -320,7 +327,7 @@ func formatHealth(h Health) string {
 	if !h.OverdueAt.IsZero() {
 		state += " until " + formatTime(h.OverdueAt)
 	}
-	return fmt.Sprintf("%s\n    %s\n", state, h.Message)
+	return fmt.Sprintf("%s\n    %s\n", state, cure.Format(h.Message))
 }
 
 func mustParseCron(t *testing.T, slots, zone string) *timetable.Cron {

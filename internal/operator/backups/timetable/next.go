@@ -33,7 +33,7 @@ type runKind struct {
 func decideRun(spec Spec, state State, now time.Time, k runKind) Decision {
 	if spec.Suspended {
 		return Decision{Outcome: Wait, Reason: reason.Suspended,
-			Message: fmt.Sprintf("The schedule is suspended: no %s is made. Set suspend to false to continue.", k.noun)}
+			Message: fmt.Sprintf("The schedule is suspended, so no %s is made.", k.noun)}
 	}
 	d := spec.findDueSlot(state, now)
 	d.NextRun = spec.nextRun(state, now)

@@ -42,7 +42,7 @@ func Parse(expression, timeZone string) (*Cron, error) {
 		return nil, fmt.Errorf("schedule %q: %w", expression, err)
 	}
 	if c.nextAtFixedOffset(0, time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)).IsZero() {
-		return nil, fmt.Errorf("schedule %q: it never comes true: no month that it names has such a day", expression)
+		return nil, fmt.Errorf("schedule %q: it never matches, because no month that it names has such a day", expression)
 	}
 	return c, nil
 }
@@ -50,11 +50,11 @@ func Parse(expression, timeZone string) (*Cron, error) {
 func parseZone(name string) (*time.Location, error) {
 	// time.LoadLocation resolves "Local" to the time zone of the host.
 	if name == "Local" {
-		return nil, errors.New("it depends on the machine; use an IANA name such as Europe/Berlin, or leave it out for UTC")
+		return nil, errors.New("it depends on the machine, unlike an IANA name such as Europe/Berlin or UTC")
 	}
 	zone, err := time.LoadLocation(name)
 	if err != nil {
-		return nil, errors.New("there is no such time zone; use an IANA name such as Europe/Berlin, or leave it out for UTC")
+		return nil, errors.New("it is not the IANA name of a time zone, such as Europe/Berlin or UTC")
 	}
 	return zone, nil
 }
@@ -62,17 +62,17 @@ func parseZone(name string) (*time.Location, error) {
 func parseFields(expression string) (cron.SpecSchedule, error) {
 	empty := cron.SpecSchedule{}
 	if strings.Contains(strings.ToUpper(expression), "TZ=") {
-		return empty, errors.New("the time zone does not go in here; set timeZone")
+		return empty, errors.New("it contains a time zone, which belongs in timeZone")
 	}
 	expanded := expression
 	if strings.HasPrefix(expression, "@") {
 		if expanded = shorthands[expression]; expanded == "" {
-			return empty, errors.New("of those with an @ only @hourly, @daily, @weekly, @monthly and @yearly are known; take five fields, such as `30 2 * * *`")
+			return empty, errors.New("it is not @hourly, @daily, @weekly, @monthly or @yearly, and does not have five fields such as '30 2 * * *'")
 		}
 	}
 	words := strings.Fields(expanded)
 	if len(words) != len(cronFields) {
-		return empty, fmt.Errorf("it has %d fields; it takes five: minute, hour, day of the month, month, day of the week, such as `30 2 * * *`", len(words))
+		return empty, fmt.Errorf("it has %d fields instead of five (minute, hour, day of the month, month, day of the week), such as '30 2 * * *'", len(words))
 	}
 	options := cron.ParseOption(0)
 	for i, f := range cronFields {

@@ -1,0 +1,107 @@
+package advice
+
+const (
+	thisBackup   = "etcdbackup." + group + " {backup}"
+	thisSchedule = "etcdbackupschedule." + group + " {schedule}"
+)
+
+var allowBackups = kubectl("annotate --overwrite serviceaccount {account} " + group + "/backups=true")
+
+// The settings of a backup store.
+var (
+	CreateStore   = define("CreateStore", "Create EtcdBackupStore {store}", see("docs/backup-stores.md"))
+	RecreateStore = define("RecreateStore", "Create an EtcdBackupStore with the URL {url}, and with the former credentials and keys. "+
+		"An unfinished backup also needs the former name, {store}")
+	NameStore = define("NameStore", "Create a suitable EtcdBackupStore, and set {fields} in the EtcdCluster. "+
+		"That has no effect on a schedule or a backup with its own spec.storeName", patchCluster(`spec.storeName="{store}"`))
+	AllowStoreWrites = define("AllowStoreWrites", "If this namespace may write to that store, set {fields}",
+		patch("etcdbackupstore."+group+" {store}", `spec.readOnly=false`))
+	CreateStorePVC    = define("CreateStorePVC", "Create PVC {pvc}")
+	RetainStoreVolume = define("RetainStoreVolume", "To keep the backups, set {fields} in PersistentVolume {volume} now",
+		patch("pv {volume}", `spec.persistentVolumeReclaimPolicy="Retain"`))
+
+	CreateStoreSecret = define("CreateStoreSecret", "Create Secret {secret} from a directory that has a file for each key, such as {keys}",
+		kubectl("create secret generic {secret} --from-file={directory}"))
+	SetStoreSecretKey = define("SetStoreSecretKey", "Write the right value to a file, and set the key {key} of Secret {secret} from it",
+		kubectl(`patch secret {secret} --type merge -p "{\"data\":{\"{key}\":\"$(base64 < {file} | tr -d '\n')\"}}"`))
+	RenameStoreSecretKey = define("RenameStoreSecretKey", "If the key {key} is misspelled, rename it",
+		kubectl(`patch secret {secret} --type json -p '[{"op":"move","from":"/data/{key}","path":"/data/{newName}"}]'`))
+	RemoveStoreSecretKey = define("RemoveStoreSecretKey", "If nothing needs the key {key} of Secret {secret}, remove it",
+		kubectl(`patch secret {secret} --type json -p '[{"op":"remove","path":"/data/{key}"}]'`))
+	AddFormerIdentities   = define("AddFormerIdentities", "Add the former private keys to the key identities of the store's Secret")
+	CorrectExternalSecret = define("CorrectExternalSecret", "If this backup is intended, add what is missing to Secret {secret}. "+
+		"Otherwise correct spec.external.endpoints or spec.storeName, in the schedule or a new EtcdBackup")
+
+	AddStoreCredentials = define("AddStoreCredentials", "To use credentials instead, put them into the Secret that spec.secretName of the store names")
+	AllowBackupAccount  = define("AllowBackupAccount", "If all backups in this namespace may use the identity of ServiceAccount {account}, "+
+		"set its annotation "+group+"/backups to true", allowBackups)
+	CreateBackupAccount = define("CreateBackupAccount", "Create ServiceAccount {account}, with the annotation "+group+"/backups set to true",
+		kubectl("create serviceaccount {account}"), allowBackups)
+)
+
+// Making and deleting a backup.
+var (
+	MakeNewBackup       = define("MakeNewBackup", "Make a new backup, after any cause is fixed", plugin("backup {cluster} --store {store}"))
+	ListStoredBackups   = define("ListStoredBackups", "List the backups that the store has for a restore", plugin("backups {cluster} --store {store}"))
+	SetWithoutQuorum    = define("SetWithoutQuorum", "To save the data of one member now, set {fields}", patch(thisBackup, `spec.withoutQuorum=true`))
+	CreateSourceCluster = define("CreateSourceCluster",
+		"Create EtcdCluster {cluster}. If no such cluster is needed, delete this object: backups stay in the store")
+
+	CorrectJobTemplate   = define("CorrectJobTemplate", "If the settings of the Job are the cause, correct {field}")
+	RepeatBackupJob      = define("RepeatBackupJob", "To try again at once after the cause is fixed, delete Job {job}", kubectl("delete job.batch {job}"))
+	RaiseBackupTimeout   = define("RaiseBackupTimeout", "If the backup only needs more time, apply a new EtcdBackup with a longer spec.timeout")
+	RaiseScheduleTimeout = define("RaiseScheduleTimeout", "If backups only need more time, set {fields}",
+		patch(thisSchedule, `spec.template.timeout="{duration}"`))
+	RaiseConcurrentBackups = define("RaiseConcurrentBackups", "To run more backups at once, raise the operator's flag --max-concurrent-backups")
+
+	CopyBackupBack     = define("CopyBackupBack", "If you have a copy of the data, put it back into the store")
+	DeleteBackupObject = define("DeleteBackupObject", "To leave the store as it is, delete only EtcdBackup {backup}", kubectl("delete "+thisBackup))
+	KeepBackupData     = define("KeepBackupData", "To keep the backup, remove its annotation "+group+"/delete-data",
+		kubectl("annotate "+thisBackup+" "+group+"/delete-data-"))
+	DeleteBackupData = define("DeleteBackupData", "If the backup is not needed, set its annotation "+group+"/delete-data to true",
+		kubectl("annotate --overwrite "+thisBackup+" "+group+"/delete-data=true"), deletes("the data of EtcdBackup {backup} in the store, and then the object"))
+	AdoptBackups = define("AdoptBackups", "If the original cluster was in this namespace and is gone, adopt its backups",
+		plugin("adopt-backups {cluster}"), deletes("those of them that have expired or are marked for deletion"))
+)
+
+// Backup schedules and drills.
+var (
+	ApplyBackupSchedule = define("ApplyBackupSchedule", "To make backups regularly, apply an EtcdBackupSchedule", see("docs/backup.md#schedules"))
+	ResumeSchedule      = define("ResumeSchedule", "To resume EtcdBackupSchedule {schedule}, set {fields}", patch(thisSchedule, `spec.suspend=false`))
+	CorrectSchedule     = define("CorrectSchedule", "Set {fields} in EtcdBackupSchedule {schedule}",
+		patch(thisSchedule, `spec.schedule="{cron}"`, `spec.timeZone="{zone}"`, `spec.drill.schedule="{drillCron}"`))
+	UpgradeForNewerFormat = define("UpgradeForNewerFormat", "Upgrade Quorate to the release that wrote that format, or a later one")
+
+	RaiseDrillTimeout = define("RaiseDrillTimeout", "If the drill only needs more time, set {fields}", patch(thisSchedule, `spec.drill.timeout="{duration}"`))
+	RemoveDrill       = define("RemoveDrill", "To do without drills, remove spec.drill", patch(thisSchedule, `spec.drill=null`))
+	AuditStoreWriters = define("AuditStoreWriters", "Do not rely on that backup, and find out whether another program has written to the store")
+)
+
+// The archive of writes.
+var (
+	ReadArchiverLog    = define("ReadArchiverLog", "The archiver's log may say more", kubectl("logs job/{job}"))
+	RestartForArchiver = define("RestartForArchiver", "If the log shows that the members refuse the archiver, restart them to update their agents",
+		plugin("restart {cluster}"))
+	DeleteFormerArchiver = define("DeleteFormerArchiver", "Delete pod {pod}", kubectl("delete pod {pod}"))
+	RemoveSecondArchive  = define("RemoveSecondArchive", "Remove spec.archive from EtcdBackupSchedule {schedule}", patch(thisSchedule, `spec.archive=null`))
+	SynchronizeClocks    = define("SynchronizeClocks", "Synchronize the clocks of the nodes")
+	KeepMoreHistory      = define("KeepMoreHistory", "If this repeats, let clients and spec.etcd.autoCompaction keep more history")
+)
+
+// Preparing for a disaster recovery.
+var (
+	RecoverFromScheduledStore = define("RecoverFromScheduledStore", "To recover from the store that the schedule writes to, set {fields} in the EtcdCluster",
+		patchCluster(`spec.storeName="{store}"`, `spec.bootstrap.restore.storeName=null`))
+	RecoverNewestBackup = define("RecoverNewestBackup", "To recover the cluster's own newest backup, set spec.storeName to {store}, "+
+		"and remove the fields of spec.bootstrap.restore that select a backup",
+		kubectl("patch "+thisCluster+` --type merge -p '{"spec":{"storeName":"{store}","bootstrap":{"restore":{"storeName":null,"backupName":null,`+
+			`"storedName":null,"claimName":null,"file":null,"at":null,"revision":null,"clusterName":null,"clusterNamespace":null,"allowUnprotected":null}}}}'`))
+	DeclareCopy = define("DeclareCopy", "If this cluster is meant to be a copy, set {fields}", patchCluster(`spec.bootstrap.copy=true`))
+
+	SeparateStores = define("SeparateStores", "If the other cluster is a copy, give it its own store, or suspend its schedules. "+
+		"If it has replaced this cluster, stop this one")
+	ExcludeDescendant = define("ExcludeDescendant", "Once a copy no longer writes to this store, set {fields}",
+		patchCluster(`spec.bootstrap.restore.exclude=[{ids...}]`))
+	AcknowledgeLineages = define("AcknowledgeLineages", "If this cluster does not need that data, set {fields} in EtcdBackupSchedule {schedule}",
+		patch(thisSchedule, `spec.acknowledgedLineages=[{ids...}]`))
+)
