@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -85,5 +86,9 @@ func (o Operator) recordEvent(regarding, related runtime.Object, warn bool, reas
 		eventType = corev1.EventTypeWarning
 	}
 	const maxNoteBytes = 1024 // the API server's limit
-	o.Recorder.Eventf(regarding, related, eventType, reason, action, "%s", bounds.Truncate(message, maxNoteBytes))
+	note := bounds.Truncate(message, maxNoteBytes)
+	if note != message && strings.Count(note, "`")%2 == 1 { // A part of a command might do harm. The condition has all of it.
+		note = note[:strings.LastIndex(note, "`")] + "..."
+	}
+	o.Recorder.Eventf(regarding, related, eventType, reason, action, "%s", note)
 }

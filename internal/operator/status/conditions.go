@@ -19,7 +19,8 @@ import (
 func buildConditions(v View, previous []metav1.Condition, now metav1.Time) []metav1.Condition {
 	current := []metav1.Condition{
 		readyCondition(v), quorumAvailableCondition(v), progressingCondition(v), stalledCondition(v, previous),
-		certificatesValidCondition(v), securedCondition(v), membersUpToDateCondition(v), BackupHealthCondition(v1alpha1.ConditionBackupHealthy, v.Backups),
+		certificatesValidCondition(v), securedCondition(v), membersUpToDateCondition(v),
+		BackupHealthCondition(v1alpha1.ConditionBackupHealthy, v.Backups, v.printer),
 	}
 	merged := slices.Clone(previous)
 	if expiring, isTrue := clientCertificateCondition(v); isTrue {

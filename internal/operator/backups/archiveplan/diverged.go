@@ -12,7 +12,6 @@ func (o Observation) mayHaveDiverged() bool {
 }
 
 // describeDivergence adds the way to each history to a cause.
-func (o Observation) describeDivergence(cause string) string {
-	return message.New(cause, advice.RestoreArchivedHistory.Proven(), advice.KeepPresentHistory.Proven()).
-		In(advice.Scope{Namespace: o.Namespace, Cluster: o.SchedulePlan.Cluster.Name}).String()
+func describeDivergence(cause string) message.Message {
+	return message.New(cause, advice.RestoreArchivedHistory.Proven(), advice.KeepPresentHistory.Proven())
 }

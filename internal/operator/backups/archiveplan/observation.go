@@ -3,10 +3,10 @@ package archiveplan
 import (
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 )
 
@@ -15,8 +15,6 @@ type Observation struct {
 	// Enabled is true if the schedule has spec.archive. Otherwise only Job is set.
 	Enabled      bool
 	SchedulePlan scheduleplan.Observation
-	// Namespace is that of the schedule.
-	Namespace string
 	// OlderSchedule names the schedule that archives the cluster instead, or is empty.
 	OlderSchedule string
 	// HasTimeline is true if the status of the cluster has its timeline, and Rewound if it has a rewind.
@@ -41,7 +39,7 @@ type Observation struct {
 	AgentsAnswer bool
 	// Status and Condition are from the status of the schedule. Both may be zero.
 	Status    v1alpha1.ArchiveStatus
-	Condition metav1.Condition
+	Condition Condition
 }
 
 // Job is the observed state of the archiver's Job.
@@ -55,8 +53,10 @@ type Job struct {
 	FormerPod string
 	// Problem is a clause that explains why no pod runs, or is empty.
 	Problem string
-	// CreateError is a clause that explains why the Job cannot be created, or is empty.
-	CreateError string
+	// Advice is how to end that problem.
+	Advice []advice.Advice
+	// CreateError explains why the Job cannot be created, or is empty.
+	CreateError message.Message
 }
 
 // Report is what the archiver has told an agent. See memberapi.ArchiveStatus.
