@@ -138,7 +138,7 @@ func (o Observation) diagnose(now time.Time) (_ Condition, isCertain bool) {
 	case r == nil || now.Sub(r.Received) > maxReportAge || o.Job.Ended:
 		return Condition{metav1.ConditionFalse, reason.ArchiverDown, o.explainSilence()}, !o.Job.CreateError.IsEmpty()
 	case r.Failure == backupformat.ArchiveDiverged:
-		return Condition{metav1.ConditionFalse, why,
+		return Condition{metav1.ConditionFalse, reason.ArchiverFailing,
 			describeDivergence("The archive has writes that the cluster lacks (ArchiveDiverged), as after a volume was reverted. No new write is archived")}, false
 	case r.Failure != "":
 		m, isCertain = message.Newf("The archiver cannot store new writes (%s)", r.Failure).Join(failureMessages[r.Failure]), r.Failure.IsPermanent()

@@ -123,9 +123,9 @@ func openMovedCluster(c *state.Cluster) *decision.Decision {
 	return decision.Wait(reason.Moving, "The cluster serves reads, and accepts writes once the old etcd has stopped").Advise(moveAdvice(c)...)
 }
 
-// moveAdvice is to continue or to undo a move. Undoing it loses nothing, because the command checks the state of both sides.
+// moveAdvice is to continue or to undo a move.
 func moveAdvice(c *state.Cluster) []advice.Advice {
-	return []advice.Advice{withImportCommand(c, advice.ContinueMove), withImportCommand(c, advice.UndoMove).Proven()}
+	return []advice.Advice{withImportCommand(c, advice.ContinueMove), withImportCommand(c, advice.UndoMove)}
 }
 
 func withImportCommand(c *state.Cluster, a advice.Advice) advice.Advice {

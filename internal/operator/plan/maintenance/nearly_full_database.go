@@ -56,5 +56,5 @@ func adviseMoreRoom(c *state.Cluster, u state.DatabaseUsage) (m message.Message)
 	if !c.CompactWhenNeeded && hasManyKeys {
 		m = m.Note("Deleted keys free their space only after a compaction, which spec.maintenance.compaction.policy leaves to you")
 	}
-	return m.Advise(advice.ShowUsage, advice.DeleteKeys.Proven().If(hasManyKeys || c.CompactWhenNeeded))
+	return m.Advise(advice.ShowUsage, advice.DeleteKeys.If(hasManyKeys || c.CompactWhenNeeded))
 }

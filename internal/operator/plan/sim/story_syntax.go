@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/observe/classify"
@@ -140,7 +141,7 @@ func (s *Story) authKeywords() keywords {
 	a := &s.overlay.Auth
 	return keywords{
 		"managed": &a.Managed, "cluster": &a.ClusterID, "pending": &a.Pending, "message": &a.Message, "outdated": &a.SecretsOutdated,
-		"reason": func(value string) { a.Reason = reason.Reason(value) },
+		"reason": func(value string) { a.Reason, a.Advice = reason.Reason(value), []advice.Advice{advice.ShowUsers} },
 	}
 }
 
@@ -176,7 +177,7 @@ func (s *Story) certificateKeywords() keywords {
 		"source": func(value string) { // my-peer:SecretInvalid:"tls.key is missing"; an empty value clears the problem
 			c.ExternalProblems = nil
 			if parts := strings.SplitN(value, ":", 3); len(parts) == 3 {
-				c.ExternalProblems = []state.SecretProblem{{Name: parts[0], Reason: reason.Reason(parts[1]), Message: parts[2]}}
+				c.ExternalProblems = []state.SecretProblem{{Name: parts[0], Reason: reason.Reason(parts[1]), Message: parts[2], Advice: []advice.Advice{advice.CorrectTLSSecret}}}
 			}
 		},
 	}
