@@ -9,7 +9,7 @@ var (
 	RestartPod    = define("RestartPod", "If this continues, restart {pod}. It keeps its data", kubectl("delete pod {pod}"))
 	CheckDisk     = define("CheckDisk", "Check the volume of {pod}, and the disks of its node")
 	UnlockVolume  = define("UnlockVolume", "If this lasts, end that process on its node, or restart the node")
-	ReturnVolume  = define("ReturnVolume", "Give each pod its own volume back", see("docs/volumes.md#bind-a-volume-again"))
+	ReturnVolume  = define("ReturnVolume", "If the members' own volumes still exist, bind them to their pods again", see("docs/volumes.md#bind-a-volume-again"))
 	UseCopy       = define("UseCopy", "To use the data on that volume, make a new cluster of it", see("docs/restore.md#from-a-copied-volume"))
 
 	ReinstallQuorate    = define("ReinstallQuorate", "Install the release of Quorate that wrote this volume, and restart the member")
@@ -60,17 +60,17 @@ var replaceMember = plugin("replace {cluster} {pod}")
 
 // A lost quorum.
 var (
-	BringMembersBack = define("BringMembersBack", "Bring the members back if you can. The cluster recovers by itself as soon as a majority runs",
+	BringMembersBack = define("BringMembersBack", "Bring the members back if you can",
 		see("docs/lost-quorum.md#bring-the-members-back"))
 	RecoverFromSurvivor = define("RecoverFromSurvivor", "If the lost data cannot be brought back, recover from the member with the most complete log. "+
 		"In git, add an EtcdRestore with spec.source: Survivor", plugin("restore {cluster} --survivor"),
-		deletes("the writes that only the lost members had"), see("docs/lost-quorum.md#recover-from-a-surviving-member"))
+		deletes(otherVolumes), see("docs/lost-quorum.md#recover-from-a-surviving-member"))
 	RecoverWithoutMembers = define("RecoverWithoutMembers", onlyIfLost+", recover without them. In git, add an EtcdRestore with spec.source: Survivor and "+
 		"spec.lostMembers: [{ids...}]", plugin("restore {cluster} --survivor --lost-member={ids...}"), deletes(lostMembersData), see(lostMembersGuide))
 	DeclareMembersLost = define("DeclareMembersLost", onlyIfLost+", set {fields} in EtcdRestore {restore}",
 		patch(thatRestore, `spec.lostMembers=[{ids...}]`), deletes(lostMembersData), see(lostMembersGuide))
 	RecoverSuspectData = define("RecoverSuspectData", "To recover with this data all the same, set {fields}, and recover from the survivor",
-		patchCluster(`spec.quorumLoss.policy="Manual"`), plugin("restore {cluster} --survivor"), deletes("the writes that only the lost members had"))
+		patchCluster(`spec.quorumLoss.policy="Manual"`), plugin("restore {cluster} --survivor"), deletes(otherVolumes))
 	AcceptLossOfWrites = define("AcceptLossOfWrites", "Only if you accept the loss of these writes, delete the PVC and the pod of {pods...}", deleteVolumes,
 		deletes("acknowledged writes that no other member has"))
 	StartUnreadPods = define("StartUnreadPods", "To let a pod read that PVC, scale the StatefulSet to {replicas}",
@@ -84,5 +84,6 @@ var (
 const (
 	onlyIfLost       = "Only if the members with the IDs {ids...} will never run again, anywhere"
 	lostMembersData  = "their PVCs, with the writes that only they have. If one still runs somewhere, there will be two clusters"
+	otherVolumes     = "the volumes of all other members, and the writes that only the lost members had"
 	lostMembersGuide = "docs/lost-quorum.md#declaring-members-lost"
 )

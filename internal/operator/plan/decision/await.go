@@ -31,12 +31,17 @@ func AwaitMembers(members []state.Member, reasonCode reason.Reason, cause string
 	return d.OrInspect(members)
 }
 
-// OrInspect advises a look at the first of the members if d is blocked, and has no advice but last resorts. It returns d.
+// OrAdvise adds advice if d has none but last resorts. It returns d.
+func (d *Decision) OrAdvise(fallback advice.Advice) *Decision {
+	return d.Advise(fallback.If(!slices.ContainsFunc(d.Message.Advice, func(a advice.Advice) bool { return !isPremature(a) })))
+}
+
+// OrInspect is OrAdvise for a blocked decision, with a look at the first of the members.
 func (d *Decision) OrInspect(members []state.Member) *Decision {
-	if d.Outcome != OutcomeBlocked || len(members) == 0 || slices.ContainsFunc(d.Message.Advice, func(a advice.Advice) bool { return !isPremature(a) }) {
+	if d.Outcome != OutcomeBlocked || len(members) == 0 {
 		return d
 	}
-	return d.Advise(advice.InspectPod.With("pod", members[0].Name))
+	return d.OrAdvise(advice.InspectPod.With("pod", members[0].Name))
 }
 
 // AwaitListed is AwaitMembers for entries of the member list. An unknown member blocks, because only the user can deal

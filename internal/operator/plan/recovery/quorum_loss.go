@@ -59,7 +59,7 @@ func ReportQuorumLoss(c *state.Cluster) *decision.Decision {
 	switch {
 	case anyStuck:
 		d.Outcome = decision.OutcomeBlocked
-		d.Advise(advice.BringMembersBack)
+		d.Note("The cluster recovers by itself as soon as a majority of its members runs").OrAdvise(advice.BringMembersBack)
 	case len(unreachable) > 0 && !slices.ContainsFunc(expected, state.IsLeaderless):
 		d.Reason = reason.MembersUnreachable
 		return d.Join(explainUnreachable(unreachable))

@@ -94,7 +94,7 @@ func awaitUndeterminedMembers(c *state.Cluster, survey memberSurvey, cause strin
 	needsUser := slices.ContainsFunc(survey.undetermined, func(m absentMember) bool { return m.Pod == state.PodRunning || m.Problem != nil })
 	if needsUser || len(survey.undetermined) == 0 || len(survey.unknownMembers) > 0 || c.QuorumLossTimedOut {
 		return decision.Blocked(reason.QuorumLost, cause, state.AdviceFor(list.Map(survey.undetermined, absentMember.member)...)...).
-			Advise(advice.BringMembersBack, lastResort).IfLasting()
+			OrAdvise(advice.BringMembersBack).Advise(lastResort).IfLasting()
 	}
 	return decision.Wait(reason.QuorumLost, cause).Note("Quorate waits for these pods")
 }
