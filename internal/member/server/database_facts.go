@@ -137,6 +137,12 @@ func (s *Server) readFacts() databaseFacts {
 	}
 	return s.database.get(func() databaseFacts {
 		db, kv := s.Server.Backend(), s.Server.KV()
+		defer func() {
+			if cause := recover(); cause != nil {
+				_ = etcdline.ReportReadPanic(s.Server, db, cause, nil) // This logs the panic, unless etcd has closed db.
+				panic(cause)                                           // The cache keeps its values.
+			}
+		}()
 		facts := databaseFacts{backend: db, revision: kv.Rev(), compacted: kv.FirstRev(), hashes: s.compactionHashes()}
 		facts.position, facts.auth = s.readPosition(), s.filter.AuthVersion()
 		if s.Self() != nil { // until the member is listed, etcd may replace the database without locking
