@@ -267,9 +267,12 @@ func TestBootstrapJobAdvice(t *testing.T) {
 		{cure.Follow(t, advice.SelectOwnNewest), advice.SelectOwnNewest,
 			func(r backupformat.Request) bool { return r.Selection.Cluster == "demo" && !r.Selection.HasMoment() }},
 		{cure.Follow(t, advice.StartWithoutBackup), advice.StartWithoutBackup, func(r backupformat.Request) bool { return r.Send.AllowEmpty }},
+		{cure.Follow(t, advice.BootstrapArchivedHistory), advice.BootstrapArchivedHistory, func(r backupformat.Request) bool { return r.Selection.HasMoment() }},
+		{cure.Follow(t, advice.SelectOwnNewest), advice.SelectOwnNewest, func(r backupformat.Request) bool { return !r.Selection.HasMoment() }},
+		{cure.Follow(t, advice.BootstrapOtherHistory), advice.BootstrapOtherHistory, func(r backupformat.Request) bool { return r.Selection.IsNamed() }},
 	} {
 		finishJob(t, key, false, backupformat.Result{Reason: backupformat.NoBackup, Message: "failed", Advice: []string{c.reported.Name}})
-		runCommand(t, c.cure.Reached(f.readJob(f.cluster, key.Name)).Command("ENTRY", "b1"))
+		runCommand(t, c.cure.Reached(f.readJob(f.cluster, key.Name)).Command("ENTRY", "b1", "TIME", "2026-01-02T01:00:30Z", "BACKUP", "b17"))
 		f.settle(t, f.cluster)
 		if request := backuppod.RequestOf(getAs[batchv1.Job](t, key)); !c.succeeds(request) {
 			t.Fatalf("the Job has the request %s", request.Encode())
@@ -318,9 +321,9 @@ func TestJobSettingsAdvice(t *testing.T) {
 		return corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{condition}}
 	}
 	killed := corev1.ContainerStatus{Name: "probe", State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"}}}
-	mounted := report(cure.Follow(t, advice.CreateJobVolume), unschedulable(`persistentvolumeclaim "backups" not found`), `"backups"`)
+	mounted := report(cure.Follow(t, advice.CreateStorePVC), unschedulable(`persistentvolumeclaim "backups" not found`), `"backups"`)
 	f.createBackupPVC()
-	placed := report(cure.Follow(t, advice.CorrectJobSettings), unschedulable("1 node(s) had untolerated taint"), "spec.job of the EtcdBackupStore")
+	placed := report(cure.Follow(t, advice.CorrectJobTemplate), unschedulable("1 node(s) had untolerated taint"), "correct spec.job")
 	f.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.Job.NodeSelector = map[string]string{"role": "backup"} })
 	raised := report(cure.Follow(t, advice.RaiseJobMemory), corev1.PodStatus{Phase: corev1.PodFailed, ContainerStatuses: []corev1.ContainerStatus{killed}},
 		"spec.job.resources")

@@ -38,7 +38,9 @@ func (e *advisedError) Unwrap() error { return e.error }
 func Advise(err error, entries ...advice.Advice) error {
 	names := AdviceOf(err)
 	for _, a := range entries {
-		names = append(slices.Clip(names), a.Name)
+		if a.Name != "" {
+			names = append(slices.Clip(names), a.Name)
+		}
 	}
 	return &advisedError{err, names}
 }

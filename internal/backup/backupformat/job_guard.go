@@ -23,7 +23,7 @@ func CheckJobGuard(getenv func(string) string, now time.Time) error {
 	}
 	if expires, err := time.Parse(time.RFC3339, getenv(EnvJobExpires)); err == nil && now.After(expires) {
 		return Advise(TimedOut.Errorf("by the clock of its node, this pod started after the Job had expired at %s, so the store was not changed",
-			expires.Format(time.RFC3339)), advice.CheckJobClock)
+			expires.Format(time.RFC3339)), advice.SynchronizeClocks)
 	}
 	return nil
 }

@@ -29,7 +29,7 @@ var (
 		backupformat.StoreFull: {advice.FreeStoreSpace}, backupformat.ReadOnly: {advice.CheckStoreServer},
 		backupformat.BadKey: {advice.CorrectStoreKeys}, backupformat.WrongKey: {advice.AddAgeIdentity},
 		backupformat.Damaged: {advice.AuditStore}, backupformat.BrokenManifest: {advice.AuditStore}, backupformat.NotTrusted: {advice.AuditStore},
-		backupformat.UnknownFormat: {advice.UpgradeForFormat}, backupformat.DiskFailed: {advice.FreeJobDisk},
+		backupformat.UnknownFormat: {advice.UpgradeForNewerFormat}, backupformat.DiskFailed: {advice.FreeJobDisk},
 		backupformat.NoMember: {advice.ShowStatus, advice.AllowEgress}, backupformat.ArchiveRefused: {advice.ShowStatus},
 		backupformat.NoQuorum: {advice.ShowStatus, advice.SaveOneMember}, backupformat.KeysDiffer: {advice.ShowStatus, advice.SaveOneMember},
 		backupformat.SourceRefused: {advice.CorrectSourceSecret}, backupformat.DifferentClusters: {advice.ListVotersOfSource},
@@ -45,7 +45,7 @@ var (
 	}
 )
 
-// nameableAdvice is all that a result may name. None of it deletes anything.
+// nameableAdvice is all that a result may name.
 var nameableAdvice = []advice.Advice{
 	advice.SetS3Credentials, advice.SetStoreEndpoint, advice.SetStoreRegion, advice.SetStoreEncryption, advice.CorrectStoreSetting,
 	advice.GrantStoreAccess, advice.AllowStoreDeletion, advice.CheckStoreServer, advice.CheckStoreNetwork, advice.AuditStore,
@@ -53,7 +53,8 @@ var nameableAdvice = []advice.Advice{
 	advice.ListBackups, advice.ChooseArchivedMoment, advice.BackUpTimeline, advice.CorrectExclude, advice.ExcludeFromRestore,
 	advice.SelectOwnNewest, advice.StartWithoutBackup, advice.ChangeVersion, advice.ExpandVolumes, advice.RepairNewVolume,
 	advice.SetSourceUser, advice.ListVotersOfSource, advice.SetVerifyWith, advice.DisarmSourceAlarm, advice.EndOtherMove,
-	advice.CheckBackupImage, advice.CheckJobClock, advice.RaiseJobMemory, advice.RepairJobSidecar, advice.InspectJob,
+	advice.CheckBackupImage, advice.SynchronizeClocks, advice.RaiseJobMemory, advice.FixInjectedContainer, advice.InspectJob,
+	advice.RestoreArchivedHistory, advice.KeepPresentHistory, advice.RestoreOtherHistory, advice.BootstrapArchivedHistory, advice.BootstrapOtherHistory,
 }
 
 // Advisor builds the advice for a Job from NewJob. A pod is not trusted with a command, so no value comes from its result.
@@ -113,6 +114,8 @@ func (a Advisor) adapt(entry advice.Advice, r backupformat.Request) advice.Advic
 func (a Advisor) Fill(entry advice.Advice) advice.Advice {
 	r, field := RequestOf(a.Job), "spec.job"
 	switch kind := a.ownerKind(); {
+	case kind == v1alpha1.KindEtcdBackup && entry == advice.CorrectJobTemplate: // Its decider knows whether a schedule has the settings.
+		return advice.Advice{}
 	case kind == v1alpha1.KindEtcdRestore:
 		field = "spec.backup.job"
 	case kind == v1alpha1.KindEtcdBackupSchedule:

@@ -27,7 +27,7 @@ func TestAdvise(t *testing.T) {
 		names, want string
 	}{
 		{bucket, cluster, backupformat.BadCredentials, "", "SetS3Credentials"},
-		{bucket, cluster, backupformat.BadCredentials, "CheckJobClock", "CheckJobClock"},
+		{bucket, cluster, backupformat.BadCredentials, "SynchronizeClocks", "SynchronizeClocks"},
 		{bucket, cluster, backupformat.BadCredentials, "DeleteForeignJob Wake $(reboot)", ""},
 		{bucket, cluster, "OfALaterRelease", "", ""},
 		{identity, cluster, backupformat.NoIdentity, "", "GrantCloudIdentity AddStoreSecret"},

@@ -26,7 +26,7 @@ func (s Secret) Check(endpoints []string) error {
 	allowed := s.Endpoints()
 	for _, endpoint := range endpoints {
 		if !slices.Contains(allowed, endpoint) {
-			return fmt.Errorf("its key endpoints does not list %s, which is in spec.external.endpoints", endpoint)
+			return fmt.Errorf("its key endpoints does not list %s", endpoint)
 		}
 	}
 	for _, pair := range [][2]string{{"tls.crt", "tls.key"}, {"username", "password"}} {

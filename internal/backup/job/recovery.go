@@ -21,7 +21,10 @@ var recoveryRefusals = []backupformat.Reason{backupformat.NotTrusted, backupform
 // nil. An error means that the store could not be read.
 func (r Reader) CheckRecovery(ctx context.Context, selection backupformat.Selection, newest *backupformat.Manifest) (backupformat.Recovery, error) {
 	s, err := r.resolve(ctx, selection)
-	switch {
+	switch histories, _ := errors.AsType[*historiesError](err); {
+	case histories != nil:
+		histories.isRunning = newest != nil && newest.Timeline.ID == histories.diverged.Timeline.ID
+		return newRecovery(histories.withAdvice()), nil
 	case err != nil:
 	case s.base.problem != nil:
 		err = offerExclude(s.base.problem, "skips it", path.Base(s.base.Name))

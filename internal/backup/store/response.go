@@ -74,7 +74,7 @@ func (r errorResponse) classify() fault {
 	case r.code == "SignatureDoesNotMatch":
 		return f.because("the signature does not match, which usually means that the secret key is wrong")
 	case r.code == "RequestTimeTooSkewed":
-		return f.because("the clocks of the node and the store differ", advice.CheckJobClock)
+		return f.because("the clocks of the node and the store differ", advice.SynchronizeClocks)
 	case r.code == "AuthorizationHeaderMalformed" && !strings.Contains(r.message, "region"):
 		return f.because("the store cannot parse the request's credentials", advice.SetS3Credentials)
 	case f.reason == Interrupted:

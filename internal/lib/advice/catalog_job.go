@@ -14,7 +14,7 @@ var (
 	SetGCSCredentials = define("SetGCSCredentials", "If the credentials are wrong or were revoked, put a valid key under service-account.json in Secret {secret}",
 		patchSecretFile("service-account.json", "{keyFile}"))
 	SetStoreEndpoint = define("SetStoreEndpoint", "If the endpoint is wrong or missing, set {fields} in Secret {secret}. "+
-		"With https://, its host must be a name in the store's certificate", patch("secret {secret}", `stringData.{endpointKey}="{newUrl}"`))
+		"With TLS, its host must be a name in the store's certificate", patch("secret {secret}", `stringData.{endpointKey}="{newUrl}"`))
 	TrustStoreCA = define("TrustStoreCA", "If you trust the CA that has signed the store's certificate, put its certificate under ca.crt in Secret {secret}",
 		patchSecretFile("ca.crt", "{caFile}"))
 	SetStoreEncryption = define("SetStoreEncryption", "If the bucket requires encryption, set {fields} in Secret {secret}: "+
@@ -53,7 +53,6 @@ var (
 		plugin("backups -A --store {store}"))
 	ChooseArchivedMoment = define("ChooseArchivedMoment", "Select a time or a revision that can be restored")
 	BackUpTimeline       = define("BackUpTimeline", "If the cluster of that timeline still runs, back it up")
-	UpgradeForFormat     = define("UpgradeForFormat", "If a later release of Quorate wrote the data, upgrade Quorate to that release or a later one")
 	UsePlainSnapshot     = define("UsePlainSnapshot", "Store the output of etcdctl snapshot save as it is, and restore that file. "+
 		"The database of a stopped member needs a name that ends with member/snap/db")
 	CorrectExclude     = define("CorrectExclude", "Remove the newest backup, or its timeline, from spec.bootstrap.restore.exclude")
@@ -88,15 +87,11 @@ var (
 
 // The pod of a Job does not run, or does not finish.
 var (
-	CorrectJobSettings = define("CorrectJobSettings", "If the pod's resources, placement or security settings are the cause, correct {field} of the {kind}")
-	RaiseJobMemory     = define("RaiseJobMemory", "Raise the memory in {field}.resources of the {kind}")
-	FreeJobDisk        = define("FreeJobDisk", "Free disk space on the node, or choose another node in {field}.nodeSelector of the {kind}")
-	CheckBackupImage   = define("CheckBackupImage", "Check that the nodes can pull the operator's --backup-image, "+
+	RaiseJobMemory   = define("RaiseJobMemory", "Raise the memory in {field}.resources of the {kind}")
+	FreeJobDisk      = define("FreeJobDisk", "Free disk space on the node, or choose another node in {field}.nodeSelector of the {kind}")
+	CheckBackupImage = define("CheckBackupImage", "Check that the nodes can pull the operator's --backup-image, "+
 		"and that it is of the same release as the operator and the plugin")
-	CheckJobClock    = define("CheckJobClock", "Synchronize the clocks of the nodes and of the store")
-	CreateJobVolume  = define("CreateJobVolume", "Create that PVC, or correct its name")
-	RepairJobSidecar = define("RepairJobSidecar", "Repair that container, or turn its injection off. Both apply only to new pods")
-	InspectJob       = define("InspectJob", "The Events of Job {job} and the logs of its pods may say more",
+	InspectJob = define("InspectJob", "The Events of Job {job} and the logs of its pods may say more",
 		kubectl("describe job {job}"), kubectl("logs --all-containers job/{job}"))
 	DeleteForeignJob = define("DeleteForeignJob", "If nothing needs Job {job}, delete it", kubectl("delete job.batch {job}"))
 	DeleteJobPod     = define("DeleteJobPod", "To start the next attempt, delete pod {pod}", kubectl("delete pod {pod}"))

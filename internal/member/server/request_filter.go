@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/records"
 	"github.com/quorate/quorate/internal/member/clientconn"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
@@ -20,7 +21,7 @@ func (s *Server) interceptRequest(ctx context.Context, request any, info *grpc.U
 		_ = grpc.SetHeader(ctx, metadata.Pairs(etcd.QuorateMetadataKey, "true", etcd.RequestTimeMetadataKey, strconv.FormatInt(int64(s.filter.RequestTime()), 10)))
 	}
 	if r, ok := request.(*etcdserverpb.HashKVRequest); ok {
-		return s.filter.ServeUnary(ctx, info.FullMethod, r, func(ctx context.Context, _ any) (any, error) { return s.serveHashKV(ctx, r, next) })
+		return s.filter.ServeUnary(ctx, info.FullMethod, r, func(ctx context.Context, _ any) (any, error) { return s.Scanner.ServeHashKV(ctx, r, next) })
 	}
 	return s.filter.ServeUnary(ctx, info.FullMethod, request, next)
 }
@@ -61,6 +62,11 @@ func (s *Server) FindFullLog() (etcd.MemberName, bool) {
 		return s.config.Name, true
 	}
 	return s.peers.find(leaderLogFull)
+}
+
+// VisitRecords implements filter.Member.
+func (s *Server) VisitRecords(first, last int64, visit func(records.Record) bool) error {
+	return s.Scanner.VisitRecords(first, last, visit)
 }
 
 // RecordLargeWrite implements filter.Member.

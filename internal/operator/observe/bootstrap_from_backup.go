@@ -93,8 +93,8 @@ func (o *Observer) observeBackupSource(ctx context.Context, c *v1alpha1.EtcdClus
 		if err != nil {
 			return nil, nil, err
 		}
-		if missing != "" {
-			src.MissingInput = &state.Problem{Reason: reason.SecretInvalid, Message: missing + ". The backup is restored once that is fixed."}
+		if missing != nil {
+			src.MissingInput = &state.Problem{Reason: missing.Reason, Message: missing.Message + ". The backup is restored once that is fixed.", Advice: missing.Advice}
 		}
 		src.Location, src.OriginUnchecked, from.SecretsVersion = describeBackupLocation(*from), from.OriginUnchecked, secrets.Version
 	}

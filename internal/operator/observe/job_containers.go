@@ -80,7 +80,7 @@ func (p JobPod) decodeFailure() *backupformat.Result {
 		interrupted = cmp.Or(interrupted, &r)
 	}
 	if blocker, failed := podstatus.Blocker(p.Pod, p.own[0]); failed {
-		return &backupformat.Result{Message: blocker, Advice: []string{advice.RepairJobSidecar.Name}}
+		return &backupformat.Result{Message: blocker, Advice: []string{advice.FixInjectedContainer.Name}}
 	}
 	return interrupted
 }

@@ -170,7 +170,7 @@ func (o *Observer) inferJobState(ctx context.Context, job *batchv1.Job, out *bac
 		refusal, err := o.findLastEventMessage(ctx, job, "Job", func(e corev1.Event) bool { return e.Reason == "FailedCreate" })
 		if out.PodProblem = message.Clause(refusal); refusal != "" {
 			first := cmp.Or(advice.RaiseResourceQuota.If(classify.APIError(refusal).Cause == state.CauseQuotaExceeded), advice.AllowRequest)
-			out.Advice = []advice.Advice{first, backuppod.Advisor{Job: job}.Fill(advice.CorrectJobSettings)}
+			out.Advice = []advice.Advice{first, backuppod.Advisor{Job: job}.Fill(advice.CorrectJobTemplate)}
 		}
 		return err
 	}
@@ -199,9 +199,10 @@ func (o *Observer) diagnoseJobPod(ctx context.Context, job *batchv1.Job, pod Job
 	}
 	if cause := unschedulableMessage(pod.Pod); cause != "" {
 		if match := missingPVCPattern.FindStringSubmatch(cause); match != nil {
-			return fmt.Sprintf("it needs the PVC %s, which does not exist", match[1]), []advice.Advice{advice.CreateJobVolume}, nil
+			return fmt.Sprintf("it needs the PVC %s, which does not exist", match[1]),
+				[]advice.Advice{advice.CreateStorePVC.With("pvc", backuppod.MountedPVCName(job))}, nil
 		}
-		return "it cannot be scheduled: " + message.Clause(cause), []advice.Advice{backuppod.Advisor{Job: job}.Fill(advice.CorrectJobSettings)}, nil
+		return "it cannot be scheduled: " + message.Clause(cause), []advice.Advice{backuppod.Advisor{Job: job}.Fill(advice.CorrectJobTemplate)}, nil
 	}
 	if pod.Spec.NodeName == "" || resource.IsPodAvailable(pod.Pod) || o.Now().Sub(pod.CreationTimestamp.Time) < diagnosisDelay {
 		return "", nil, nil
@@ -230,5 +231,5 @@ func (o *Observer) diagnoseJobSetup(ctx context.Context, pod JobPod) (string, []
 			return "", nil, err
 		}
 	}
-	return blocker, []advice.Advice{advice.RepairJobSidecar}, nil
+	return blocker, []advice.Advice{advice.FixInjectedContainer}, nil
 }

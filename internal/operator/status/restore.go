@@ -11,6 +11,9 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -23,10 +26,12 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s decisi
 		return out
 	}
 	out.ObservedGeneration = r.Generation
-	complete := metav1.Condition{Type: v1alpha1.ConditionComplete, Status: ConditionStatus(s.Complete), Reason: string(s.Reason), Message: s.Message}
+	printer := diagnosis.NewPrinter(r.Namespace, r.Spec.ClusterName, r.Status.Diagnoses)
+	text := printer.Print(s.Message.Join(describeOtherHistory(r, cluster, s).AsNote()))
+	complete := metav1.Condition{Type: v1alpha1.ConditionComplete, Status: ConditionStatus(s.Complete), Reason: string(s.Reason), Message: text}
 	SetCondition(&out.Conditions, complete, r.Generation, now)
 	if s.Failed {
-		failed := metav1.Condition{Type: v1alpha1.ConditionFailed, Status: metav1.ConditionTrue, Reason: string(s.Reason), Message: s.Message}
+		failed := metav1.Condition{Type: v1alpha1.ConditionFailed, Status: metav1.ConditionTrue, Reason: string(s.Reason), Message: text}
 		SetCondition(&out.Conditions, failed, r.Generation, now)
 	}
 	out.Progress, out.Reached = nil, toRestorePoint(s.PreviewedPoint)
@@ -48,6 +53,7 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s decisi
 		kstatusType = v1alpha1.ConditionStalled
 	}
 	out.Conditions = WithKstatusCondition(out.Conditions, kstatusType, v1alpha1.ConditionComplete, now)
+	out.Diagnoses = printer.Diagnoses(out.Conditions)
 	if cluster == nil || cluster.Status.Record.Restore == nil || cluster.Status.Record.Restore.UID != string(r.UID) {
 		return out
 	}
@@ -63,6 +69,19 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s decisi
 	return out
 }
 
+// describeOtherHistory returns a note for the dry run or the result of a restore that leaves out a diverged backup.
+func describeOtherHistory(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s decision.RestoreStatus) message.Message {
+	p := toRestorePoint(s.PreviewedPoint)
+	if s.Complete && cluster != nil && cluster.Status.Record.Restore != nil && cluster.Status.Record.Restore.UID == string(r.UID) {
+		p = cluster.Status.Record.Restore.Reached
+	}
+	if p == nil || p.OtherHistory == "" {
+		return message.Message{}
+	}
+	return message.Newf("The backup %s has another history than the archive, as after a volume was reverted, and is not used", p.OtherHistory).
+		Advise(advice.RestoreOtherHistory.With("backup", p.OtherHistory).Proven()).AsNote()
+}
+
 func isDryRunResult(r reason.Reason) bool { return r == reason.DryRun || r == reason.DryRunBlocked }
 
 func hasDryRunResult(r *v1alpha1.EtcdRestore) bool {
@@ -76,6 +95,7 @@ func toRestorePoint(p *state.RestorePoint) *v1alpha1.RestorePoint {
 	}
 	return &v1alpha1.RestorePoint{
 		Time: metav1.NewMicroTime(time.UnixMilli(p.UnixMilli)), Revision: p.Revision, FromArchive: p.FromArchive, LastSegment: p.LastSegment,
+		OtherHistory: p.OtherHistory,
 	}
 }
 
@@ -85,10 +105,10 @@ func CompletedRestore(record *v1alpha1.RestoreRecord) decision.RestoreStatus {
 	switch p := record.Reached; {
 	case p == nil:
 	case p.FromArchive:
-		s.Message += fmt.Sprintf(" The archive was restored up to %s, revision %d.", backupformat.FormatMoment(p.Time.Time), p.Revision)
+		s.Message = s.Message.Note(fmt.Sprintf("The archive was restored up to %s, revision %d.", backupformat.FormatMoment(p.Time.Time), p.Revision))
 	default:
-		s.Message += fmt.Sprintf(" No archive was used: the data is that of the backup from %s, revision %d, without later writes.",
-			backupformat.FormatMoment(p.Time.Time), p.Revision)
+		s.Message = s.Message.Note(fmt.Sprintf("No archive was used: the data is that of the backup from %s, revision %d, without later writes.",
+			backupformat.FormatMoment(p.Time.Time), p.Revision))
 	}
 	return s
 }

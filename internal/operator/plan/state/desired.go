@@ -2,6 +2,7 @@ package state
 
 import (
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -31,10 +32,10 @@ type Desired struct {
 	OptionalClientCerts bool
 	// Plaintext is spec.tls.plaintext.
 	Plaintext memberapi.Plaintext
-	// SizeWarning describes the settings that exceed etcd's advice. It is empty, or starts with a space.
-	SizeWarning string
+	// SizeWarning describes the settings that exceed etcd's advice. It has only notes.
+	SizeWarning message.Message
 	// IneffectiveSelectors is a message about the selectors in spec.podTemplate that should match the members but do not, or empty.
-	IneffectiveSelectors string
+	IneffectiveSelectors message.Message
 	// Hibernated is spec.hibernated, which stops all pods and keeps the volumes.
 	Hibernated bool
 	// Supervised is true if the user must approve each restart of a serving member.
@@ -106,10 +107,12 @@ type Defragmentation struct {
 	ExtraPauseSecondsPerGiB float64
 }
 
+// LargestMaxPauseSeconds is the API's limit of maxPause.
+const LargestMaxPauseSeconds = 30 * 60
+
 // AllowedPauseSeconds returns how long a defragmentation may take that leaves a database of the given size.
 func (d Defragmentation) AllowedPauseSeconds(databaseBytes int64) float64 {
-	const largestMaxPause = 30 * 60 // as in the API
-	return min(d.MaxPauseSeconds+d.ExtraPauseSecondsPerGiB*float64(max(0, databaseBytes))/(1<<30), largestMaxPause)
+	return min(d.MaxPauseSeconds+d.ExtraPauseSecondsPerGiB*float64(max(0, databaseBytes))/(1<<30), LargestMaxPauseSeconds)
 }
 
 // AcceptsStorageClass reports whether a PVC of this class matches the spec. Any class does if the spec sets none.

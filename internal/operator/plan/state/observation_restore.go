@@ -46,10 +46,11 @@ type RestoreRequest struct {
 
 // RestorePoint mirrors v1alpha1.RestorePoint.
 type RestorePoint struct {
-	UnixMilli   int64
-	Revision    int64
-	FromArchive bool
-	LastSegment string
+	UnixMilli    int64
+	Revision     int64
+	FromArchive  bool
+	LastSegment  string
+	OtherHistory string
 }
 
 // Verification is the state of the Job that reads a whole backup before the cluster is stopped to restore it.
@@ -92,8 +93,8 @@ type EpochPVC struct {
 // belongs to a later epoch.
 type UnlabeledPVCs struct {
 	PVCs []EpochPVC
-	// MissingLabels is formatted as arguments for kubectl label.
-	MissingLabels string
+	// MissingLabels have the form key=value.
+	MissingLabels []string
 }
 
 // BackupSource is the backup from which a cluster is bootstrapped, and the state of the Job that copies it to the members.
