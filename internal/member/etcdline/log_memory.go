@@ -29,18 +29,21 @@ func VisitLogBackward(s *etcdserver.EtcdServer, index uint64, visit func(data []
 	if log == nil {
 		return
 	}
-	defer func() { _ = recover() }() // Entries panics, and releases its lock, if a new leader has truncated the log meanwhile.
-	first, _ := log.FirstIndex()     // MemoryStorage has no errors for these
-	last, _ := log.LastIndex()
-	if first = max(first, index+1); last < first {
-		return
-	}
-	entries, _ := log.Entries(first, last+1, math.MaxUint64) // fails only if the log was compacted meanwhile
-	for _, entry := range slices.Backward(entries) {
+	for _, entry := range slices.Backward(readEntriesAfter(log, index)) {
 		if !visit(entry.Data) {
 			return
 		}
 	}
+}
+
+func readEntriesAfter(log *memoryStorage, index uint64) (entries []raftEntry) {
+	defer func() { _ = recover() }() // Entries panics, and releases its lock, if a new leader has truncated the log meanwhile.
+	first, _ := log.FirstIndex()     // MemoryStorage has no errors for these
+	last, _ := log.LastIndex()
+	if first = max(first, index+1); first <= last {
+		entries, _ = log.Entries(first, last+1, math.MaxUint64) // fails only if the log was compacted meanwhile
+	}
+	return entries
 }
 
 func findMemoryStorage(s *etcdserver.EtcdServer) *memoryStorage {

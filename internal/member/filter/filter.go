@@ -11,6 +11,7 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/server/v3/etcdserver"
+	"go.uber.org/zap"
 	"golang.org/x/sync/semaphore"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -266,7 +267,11 @@ func (f *Filter) checkStopping(*request) error {
 // recoverIfStopping turns a panic of a removed or stopping member into ErrStopping. It must be deferred. Any other panic
 // still exits the process, because etcd may hold a lock that it would never release.
 func (f *Filter) recoverIfStopping(err *error) {
-	if f.member.IsRemovedOrStopping() && recover() != nil {
+	if !f.member.IsRemovedOrStopping() {
+		return
+	}
+	if cause := recover(); cause != nil {
+		f.etcd.Logger().Warn("a request panicked in a removed or stopping member", zap.Any("cause", cause), zap.Stack("stack"))
 		*err = ErrStopping
 	}
 }

@@ -7,7 +7,9 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"strings"
 	"time"
@@ -116,15 +118,26 @@ func ViewFile(path string, read func(*bbolt.Tx) error) (err error) {
 }
 
 // WithoutPanic turns the panics of bbolt and etcd's storage code, and the fault of
-// reading beyond a truncated file, into errors.
+// reading beyond a truncated file, into errors. The error names the function that panicked, so that a bug does not pass for damage unseen.
 func WithoutPanic(f func() error) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
 		if r := recover(); r != nil {
-			err = fmt.Errorf("read pages: %v", r)
+			err = fmt.Errorf("read pages: %v (in %s)", r, findPanickedFunction())
 		}
 	}()
 	return f()
+}
+
+// findPanickedFunction must be called by the deferred function that has recovered.
+func findPanickedFunction() string {
+	callers := make([]uintptr, 16)
+	frames := runtime.CallersFrames(callers[:runtime.Callers(3, callers)])
+	for {
+		if frame, more := frames.Next(); !more || !strings.HasPrefix(frame.Function, "runtime.") {
+			return path.Base(frame.Function)
+		}
+	}
 }
 
 func checkFile(tx *bbolt.Tx, scope checkScope) error {

@@ -178,3 +178,24 @@ func (o *Observer) checkPlacement(ctx context.Context, res *Result, key client.O
 	pvc.Namespace, pvc.Name = pod.Namespace, pvc.Name+"-"+pod.Name
 	return placement.FindObstacle(ctx, o.Live, pod, pvc)
 }
+
+// observeCordons marks the members in res whose node is cordoned, because a drain may follow.
+func (o *Observer) observeCordons(ctx context.Context, res *Result) error {
+	if o.CordonedNodes == nil {
+		return nil
+	}
+	for i := range res.Observation.Members {
+		m := &res.Observation.Members[i]
+		pod := res.Pods[m.Name]
+		if pod == nil || pod.Spec.NodeName == "" {
+			continue
+		}
+		node := &corev1.Node{}
+		found, err := GetIfExists(ctx, o.CordonedNodes, "node", "", pod.Spec.NodeName, node)
+		if err != nil {
+			return err
+		}
+		m.Cordoned = found && node.Spec.Unschedulable
+	}
+	return nil
+}

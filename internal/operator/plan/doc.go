@@ -12,6 +12,7 @@
 // The rules are functions of a [state.Cluster], and have the names that logs and stories show. They stand in one package
 // for each subject. A package imports only those above it in this list, which the linter enforces:
 //
+//   - list has functions on slices.
 //   - state has the input types and the facts that follow from them. It also defines the terms used here.
 //   - action has the actions, and decision the output.
 //   - objects: ownership, pause, the Kubernetes objects, and PVCs.

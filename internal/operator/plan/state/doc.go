@@ -1,10 +1,10 @@
 // Package state describes one EtcdCluster as the planner sees it: the Desired state from its spec, the Observation of
 // Kubernetes, the agents and etcd, and the facts that follow from them.
 //
-// Each fact, such as "this member has lost its data", is derived by exactly one function here. The rules in package
-// plan and the conditions in package status call it, so they cannot disagree. The package is pure, and decides nothing.
+// Each fact, such as "this member has lost its data", is derived by exactly one function here. The planner's rules
+// and the conditions in package status call it, so they cannot disagree. The package is pure, and decides nothing.
 //
-// The input types are in desired.go and observation*.go. Both packages use these terms:
+// The input types are in desired.go and observation*.go. The planner uses these terms:
 //
 //   - A Member, or replica, is one ordinal of the StatefulSet. A ListedMember is one entry of etcd's member list.
 //   - The agent runs etcd in each pod. It starts etcd only on a volume that the operator has authorized.
