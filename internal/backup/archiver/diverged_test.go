@@ -6,12 +6,13 @@ import (
 	"os"
 	"path"
 	"regexp"
-	"strings"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/job"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -79,8 +80,9 @@ func (f *fixture) requireBothHistories(end int64, archived map[string]string) {
 
 	selection.NewCluster = "prod/demo"
 	_, _, err = f.restore(selection)
-	choices := regexp.MustCompile(`"at":"(.*?)".*"storedName":"(.*?)"`).FindStringSubmatch(fmt.Sprint(err))
-	if t.Log(err); job.ReasonOf(err) != backupformat.CompetingTimelines || choices == nil {
+	choices := regexp.MustCompile(`has one until (\S+) .* the backup (\S+) `).FindStringSubmatch(fmt.Sprint(err))
+	if t.Log(err); job.ReasonOf(err) != backupformat.CompetingTimelines || choices == nil ||
+		!slices.Equal(backupformat.AdviceOf(err), []string{advice.BootstrapArchivedHistory.Name, advice.BootstrapOtherHistory.Name}) {
 		t.Fatal("a recovery does not offer both histories")
 	}
 	at, err := time.Parse(time.RFC3339, choices[1])
@@ -89,7 +91,7 @@ func (f *fixture) requireBothHistories(end int64, archived map[string]string) {
 	f.requireRestores(backupformat.Selection{NewCluster: selection.NewCluster, Name: "prod/demo/" + choices[2]}, 0)
 
 	recovery, err := reader.CheckRecovery(t.Context(), selection, &backupformat.Manifest{Timeline: f.Timeline})
-	if err != nil || !strings.Contains(recovery.Problem, "`kubectl quorate -n prod restore demo`") || !strings.Contains(recovery.Problem, "backup demo --name") {
+	if err != nil || !slices.Equal(recovery.Advice, []string{advice.RestoreArchivedHistory.Name, advice.KeepPresentHistory.Name}) {
 		t.Errorf("the check of the running cluster's recovery has found %+v: %v", recovery, err)
 	}
 }

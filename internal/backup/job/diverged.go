@@ -6,12 +6,10 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/advice"
-	"github.com/quorate/quorate/internal/lib/message"
 )
 
 // findDiverged is archive.Index.FindDiverged for this store. Only an outage is an error, because an old object must not stop a recovery.
@@ -46,7 +44,7 @@ func (found view) selectBase(s backupformat.Selection) (candidate, error) {
 	if hasBase && (s.NewCluster == "" || s.HasMoment()) {
 		return base, nil
 	}
-	return candidate{}, backupformat.CompetingTimelines.Errorf("%w", &historiesError{diverged: newest, hasBase: hasBase, newCluster: s.NewCluster})
+	return candidate{}, (&historiesError{diverged: newest, hasBase: hasBase, newCluster: s.NewCluster}).withAdvice()
 }
 
 // findOtherHistory returns the name, without its directory, of the newest backup that has left the history of a base, or "".
@@ -70,30 +68,31 @@ type historiesError struct {
 }
 
 // Error implements error.
-func (e *historiesError) Error() string { return strings.TrimSuffix(e.message().String(), ".") }
-
-func (e *historiesError) message() message.Message {
-	c, name := e.diverged, path.Base(e.diverged.Name)
-	m := message.Newf("timeline %s has two histories, as after a volume was reverted. The archive has one until %s, and the backup %s (revision %d) has the other",
-		c.Timeline.ID, describeMoment(c.divergedFrom.Time, c.divergedFrom.Revision), name, c.Revision)
+func (e *historiesError) Error() string {
+	c := e.diverged
+	text := fmt.Sprintf("timeline %s has two histories, as after a volume was reverted. "+
+		"The archive has one until %s, and the backup %s (revision %d) has the other",
+		c.Timeline.ID, describeMoment(c.divergedFrom.Time, c.divergedFrom.Revision), path.Base(c.Name), c.Revision)
 	if !e.hasBase {
-		m = m.Note("No older backup of this timeline is left, so the archive cannot be restored")
+		text += ". No older backup of this timeline is left, so the archive cannot be restored"
 	}
+	return text
+}
+
+// withAdvice returns the error with its reason, and with an advice for each history that can be restored.
+func (e *historiesError) withAdvice() error {
+	err := backupformat.CompetingTimelines.Errorf("%w", e)
 	switch {
 	case e.isRunning:
-		m = m.Advise(advice.RestoreArchivedHistory.If(e.hasBase), advice.KeepPresentHistory)
+		return backupformat.Advise(err, advice.RestoreArchivedHistory.If(e.hasBase), advice.KeepPresentHistory)
 	case e.newCluster != "":
-		m = m.Advise(advice.BootstrapArchivedHistory.With("time", backupformat.FormatMoment(c.divergedFrom.Time)).If(e.hasBase),
-			advice.BootstrapOtherHistory.With("backup", name))
-	default:
-		m = m.Advise(advice.RestoreOtherHistory.With("backup", name))
+		return backupformat.Advise(err, advice.BootstrapArchivedHistory.If(e.hasBase), advice.BootstrapOtherHistory)
 	}
-	namespace, cluster, _ := strings.Cut(cmp.Or(e.newCluster, path.Dir(c.Name)), "/")
-	return m.In(advice.Scope{Namespace: namespace, Cluster: cluster})
+	return backupformat.Advise(err, advice.RestoreOtherHistory)
 }
 
 // explainContradiction names both histories if only the merge has shown that its base is diverged.
 func explainContradiction(err error, base backupformat.Manifest) error {
 	name := path.Base(base.Name)
-	return fmt.Errorf("%w. For the history of the archive, %s. For that of the backup, set storedName to %s", err, excludeAdvice([]string{name}), name)
+	return offerExclude(err, "selects the history of the archive, and storedName: "+name+" that of the backup", name)
 }

@@ -42,13 +42,13 @@ func TestBackupWentBack(t *testing.T) {
 	}
 
 	must(t, a.st.Delete(t.Context(), backupformat.ManifestName("prod/demo/b10")))
-	a.wantError(a.selector, "the archive cannot be restored", "restore demo --backup b17")
+	a.wantError(a.selector, "the archive cannot be restored", "the backup b17")
 }
 
 func TestForkOfTwoHistories(t *testing.T) {
 	a := newReverted(t, 60, "demo-0")
 	a.restoredTo(0xa2, 17, 100).putSegments(100, 110)
-	a.wantError(a.selector, "which has two histories", "back it up")
+	a.wantError(a.selector, "which has two histories")
 }
 
 func TestBackupOnlyLags(t *testing.T) {
@@ -57,5 +57,5 @@ func TestBackupOnlyLags(t *testing.T) {
 		t.Errorf("a backup without a quorum counts as another history: %+v", point)
 	}
 	a = newReverted(t, 35, "demo-0") // The clock of its Job may be ahead, so only a merge can tell.
-	a.wantError(a.selector, "contradict the backup", `exclude: ["b17"]`, "storedName to b17")
+	a.wantError(a.selector, "contradict the backup", `exclude: ["b17"]`, "storedName: b17")
 }

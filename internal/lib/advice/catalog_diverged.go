@@ -14,5 +14,5 @@ var (
 	BootstrapArchivedHistory = define("BootstrapArchivedHistory", "To start with the archive's history, without the writes since the revert, set {fields}",
 		patchCluster(`spec.bootstrap.restore.at="{time}"`), givesUp)
 	BootstrapOtherHistory = define("BootstrapOtherHistory", "To start with the backup's history, without the writes that only the archive has, set {fields}",
-		patchCluster(`spec.bootstrap.restore.storedName="{backup}"`), givesUp)
+		patchCluster(`spec.bootstrap.restore.storedName="{backup}"`, `spec.bootstrap.ifNoBackup=null`), givesUp) // StartEmpty excludes storedName.
 )

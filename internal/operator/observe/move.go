@@ -70,7 +70,7 @@ func parseMoveCommand(annotation string) (namespace string, arguments []string) 
 func (o *Observer) observeMoveJob(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
 	name := resource.SendJobName(c)
 	liveJob, job, err := o.ObserveJob(ctx, c, name)
-	src := &state.BackupSource{Job: name, State: job.State, PodProblem: job.PodProblem, Failure: job.Failure.Text}
+	src := &state.BackupSource{Job: name, State: job.State, PodProblem: job.PodProblem, Failure: job.Failure.Text, Advice: job.Advice}
 	res.Observation.BackupSource = src
 	if liveJob == nil {
 		return err

@@ -109,7 +109,7 @@ func TestQuotaRefusesTheJobsPod(t *testing.T) {
 	}
 	got := &backupplan.Job{State: state.JobRunning}
 	err := newTestObserver(nil, event).inferJobState(t.Context(), job, got, jobPodSummary{})
-	if err != nil || got.PodProblem != "exceeded quota: team. Raise the namespace's ResourceQuota" {
+	if err != nil || got.PodProblem != "exceeded quota: team" || got.Advice[0] != advice.RaiseResourceQuota {
 		t.Errorf("the problem is %q: %v", got.PodProblem, err)
 	}
 }

@@ -136,7 +136,8 @@ func (o Observation) evaluateJob() readiness {
 		return readiness{metav1.ConditionTrue, reason.Readable, message.New("The store can be read" + user)}
 	case r.Warning != "":
 		return readiness{metav1.ConditionTrue, reason.Writable,
-			message.Newf("The store can be written and read%s, but retention may be unable to delete: %s", user, message.Clause(r.Warning))}
+			message.Newf("The store can be written and read%s, but retention may be unable to delete: %s", user, message.Clause(r.Warning)).
+				Advise(advice.AllowStoreDeletion)}
 	}
 	return readiness{metav1.ConditionTrue, reason.Writable, message.New("The store can be written and read" + user)}
 }

@@ -147,7 +147,7 @@ func (c StoreCheck) Summary() (reason.Reason, message.Message) {
 		m = message.Newf("%d objects and uploads of failed attempts were removed from the store", c.RemovedCount)
 	}
 	if c.CleanupRefusal != "" {
-		m = message.New("Leftovers of failed attempts may remain: " + message.Clause(c.CleanupRefusal))
+		m = message.New("Leftovers of failed attempts may remain: "+message.Clause(c.CleanupRefusal), advice.GrantStoreAccess)
 	}
 	if c.UnreadableCount > 0 {
 		m = m.Join(describeUnreadable(c.UnreadableCount))
