@@ -3,18 +3,19 @@ package advice
 // rotateCAs takes its value from the shell, because each rotation needs a new one and the status must not change by itself.
 var rotateCAs = annotateCluster("rotate-ca=$(date +%s)")
 
-const (
-	hibernateAndWake = "hibernate {cluster} && kubectl quorate -n {namespace} wake {cluster}"
-	clientsReload    = ". Clients must load their Secret again"
-)
+// awaitHibernation stands in for `kubectl quorate hibernate`, which fails because the cluster is stalled while its pods stop.
+var awaitHibernation = kubectl("wait " + thisCluster + ` --timeout=10m --for=jsonpath='{.status.conditions[?(@.type=="Ready")].reason}'=Hibernated`)
+
+const clientsReload = ". Clients must load their Secret again"
 
 // Lost or replaced CAs.
 var (
 	RestoreSecrets = define("RestoreSecrets", "If you have a backup of Secret {secrets...}, restore it", kubectl("apply -f {backupFile}"))
 	RotateCAs      = define("RotateCAs", "Without a backup, replace all CAs with the annotation etcd.quorate.dev/rotate-ca. The members restart one at a time"+
 		clientsReload, rotateCAs, see("docs/certificates.md#a-ca-is-lost"))
-	ReplaceLostCAs = define("ReplaceLostCAs", "Without a backup, request new CAs with the annotation etcd.quorate.dev/rotate-ca, stop all members, and start them "+
-		"again. They keep their data"+clientsReload, rotateCAs, plugin(hibernateAndWake), see("docs/certificates.md#a-ca-is-lost"))
+	ReplaceLostCAs = define("ReplaceLostCAs", "Without a backup, request new CAs with the annotation etcd.quorate.dev/rotate-ca, stop all members with "+
+		"spec.hibernated, and start them again. They keep their data"+clientsReload,
+		rotateCAs, patchCluster(`spec.hibernated=true`), awaitHibernation, plugin("wake {cluster}"), see("docs/certificates.md#a-ca-is-lost"))
 	ReplaceCAsOfDeletedPVCs = define("ReplaceCAsOfDeletedPVCs", "Without a backup, first set the reclaim policy of the members' PersistentVolumes to Retain. "+
 		"Only then replace the CAs and bind the volumes again", see("docs/volumes.md#if-the-cas-were-deleted-too"))
 	ReissueSecrets = define("ReissueSecrets", "If the CA is unchanged or lost, delete Secret {secrets...}, so that it is issued again",

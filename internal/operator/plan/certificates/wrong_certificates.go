@@ -69,6 +69,7 @@ func WrongCertificatesNote(c *state.Cluster, d decision.Decision) (n decision.No
 	case len(staleInEtcd) > 0 && !c.HasDataOnDeletedPVCs():
 		n.Message, n.Blocks = n.Note(fmt.Sprintf("%s started with other CAs than the Secret has now, and etcd loads them only at its start",
 			list.Join(state.MemberNames(staleInEtcd)))).Advise(reloadAdvice(c, staleInEtcd)), !rotating
+		n.IsBestAdvice = !rotating
 	}
 	return n
 }

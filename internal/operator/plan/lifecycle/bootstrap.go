@@ -127,7 +127,7 @@ func discardFailedBootstrap(c *state.Cluster) *decision.Decision {
 	}
 	if m, found := list.First(authorized, state.Member.RefusesToStart); found {
 		return decision.Blocked(reason.MemberCannotStart, fmt.Sprintf(
-			"A volume of the failed bootstrap cannot be wiped: %s. It never served a client",
+			"A volume of the failed bootstrap, which never served a client, cannot be wiped. %s",
 			m.NotReadyMessage()), state.WithVolumesOf(advice.DiscardVolume, m).Proven())
 	}
 	isInBootstrap := func(m state.Member) bool { _, ok := bootstrap.GrantedVolumeID(m.Name); return ok }

@@ -42,7 +42,7 @@ func AdoptExistingData(c *state.Cluster) *decision.Decision {
 		}
 	}
 	if len(conflicting) > 0 {
-		return reportClusterIDConflict(c, clusterID, evidence[0], conflicting)
+		return reportClusterIDConflict(c, clusterID, evidence, conflicting)
 	}
 	return recordTimeline(c, latest.ID, evidence)
 }
@@ -78,8 +78,8 @@ func membersYetToReport(c *state.Cluster) []state.Member {
 	})
 }
 
-func reportClusterIDConflict(c *state.Cluster, clusterID etcd.ClusterID, first state.FormedEvidence, conflicting []state.FormedEvidence) *decision.Decision {
-	source, recorded := first.Source, c.IsFormed()
+func reportClusterIDConflict(c *state.Cluster, clusterID etcd.ClusterID, evidence, conflicting []state.FormedEvidence) *decision.Decision {
+	source, recorded := evidence[0].Source, c.IsFormed()
 	if recorded {
 		source = "the EtcdCluster's status"
 	}
@@ -88,8 +88,26 @@ func reportClusterIDConflict(c *state.Cluster, clusterID etcd.ClusterID, first s
 	})
 	d := decision.Blocked(reason.VolumeMismatch,
 		fmt.Sprintf("According to %s this is cluster %s, but %s. Quorate changes nothing", source, clusterID, strings.Join(conflicts, " and ")))
-	if recorded && len(conflicting) > 1 {
+	switch {
+	case !recorded: // Only the user knows which side is right.
+		return d.Advise(annotationAdvice(evidence), advice.ReturnVolume, advice.DiscardVolume)
+	case len(conflicting) > 1:
 		return d.Note("Probably somebody has changed annotations, and the status is wrong").Advise(advice.RebuildStatus)
+	default:
+		return d.Advise(advice.ReturnVolume, state.WithVolumesOf(advice.DiscardVolume, *conflicting[0].Member))
 	}
-	return d.Advise(advice.CorrectPVCAnnotation.If(!recorded), advice.ReturnVolume, advice.DiscardVolume)
+}
+
+// annotationAdvice is for a PVC whose annotation contradicts the other evidence. There is none if only volumes disagree.
+func annotationAdvice(evidence []state.FormedEvidence) advice.Advice {
+	volume, found := list.First(evidence, func(e state.FormedEvidence) bool { return e.Member.HasFormedVolume() })
+	if !found {
+		return advice.CorrectPVCAnnotation
+	}
+	for _, e := range evidence {
+		if !e.Member.HasFormedVolume() && e.ClusterID != volume.ClusterID {
+			return advice.CorrectPVCAnnotation.With("pvc", e.Member.PVC.Name, "clusterID", volume.ClusterID)
+		}
+	}
+	return advice.Advice{}
 }

@@ -41,7 +41,8 @@ func NearlyFullNote(c *state.Cluster, d decision.Decision) (n decision.Note) {
 // adviseMoreRoom begins with what loses no key: a compaction if that is enough, and then twice the quota.
 func adviseMoreRoom(c *state.Cluster, u state.DatabaseUsage) (m message.Message) {
 	hasManyKeys := state.IsNearlyFull(u.LiveBytes, u.Quota)
-	m = m.Advise(advice.EnableCompaction.If(!c.CompactWhenNeeded && !hasManyKeys))
+	mayHaveMuchHistory := u.Revision == 0 || state.IsNearlyFull(u.LiveBytes+u.HistoryBytes, u.Quota)
+	m = m.Advise(advice.EnableCompaction.If(!c.CompactWhenNeeded && !hasManyKeys && mayHaveMuchHistory))
 	var memory int64
 	// Twice the keys need twice the index, the garbage collector doubles that, and half of the memory has other uses.
 	if u.MemoryLimitBytes > 0 && u.LiveIndexBytes > u.MemoryLimitBytes/8 {

@@ -47,7 +47,7 @@ func nextLearnerStep(c *state.Cluster, learner state.ListedMember) *decision.Dec
 			fmt.Sprintf("%s joins the cluster as a learner.", learner))
 	case !learner.IsRunning() || !learner.Entry.Started():
 		return decision.WithReplaceAdvice(c, []state.ListedMember{learner},
-			decision.AwaitMembers([]state.Member{*replica}, reasonCode, fmt.Sprintf("Waiting for learner %s to start: %s.", learner, replica.NotReadyMessage())))
+			decision.AwaitMembers([]state.Member{*replica}, reasonCode, fmt.Sprintf("Waiting for learner %s to start: %s.", learner, replica.NotReadyCause())))
 	case !c.IsCaughtUp(learner):
 		return decision.Wait(reasonCode, fmt.Sprintf("Learner %s is catching up with the leader.", learner))
 	}

@@ -46,7 +46,7 @@ func checkHoldsNoLostWrites(c *state.Cluster, member state.ListedMember) *decisi
 	if c.MemberToReplace == member.Entry.ID || !c.MayHoldLostWrites(member.Replica) {
 		return nil
 	}
-	return ReportRewind(c).Note(fmt.Sprintf("The removal of %s is on hold", member)).Advise(decision.WithMember(advice.ReplaceWrongMember, member).Proven())
+	return ReportRewind(c).Advise(decision.WithMember(advice.ReplaceWrongMember, member).Proven())
 }
 
 // ReportFormerTimeline reports that all data is from before the last fork. While any member may still have the current

@@ -126,7 +126,7 @@ func reportPermanentQuorumLoss(c *state.Cluster, expected []state.Member) *decis
 	case len(lost) == len(expected):
 		return d.Advise(advice.RestoreBackup.Proven())
 	case found:
-		d.Note(fmt.Sprintf("The database of %s can be read, up to revision %d. A recovery deletes nothing if that goes further than the survivor",
+		d.Note(fmt.Sprintf("The database of %s can be read, up to revision %d. If it has writes that the survivor lacks, a recovery stops and deletes nothing",
 			restorable.Name, restorable.Agent.Database.Revision))
 	}
 	return d.Advise(advice.RecoverFromSurvivor.Proven())

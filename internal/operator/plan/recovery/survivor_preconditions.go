@@ -117,13 +117,14 @@ func describeUnreachable(undetermined []absentMember, unknownMembers etcd.Member
 }
 
 func declareLostAdvice(survey memberSurvey, restoreName string) advice.Advice {
-	var lost []etcd.MemberID
+	lost := slices.Clone(survey.declaredLost) // A merge patch replaces the whole list.
 	for _, m := range survey.undetermined {
 		lost = append(lost, m.ids...)
 	}
 	for _, entry := range survey.unknownMembers {
 		lost = append(lost, entry.ID)
 	}
+	lost = slices.Compact(slices.Sorted(slices.Values(lost)))
 	if restoreName == "" {
 		return advice.RecoverWithoutMembers.With("ids", list.JoinIDs(lost))
 	}

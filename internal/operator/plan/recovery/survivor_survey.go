@@ -27,16 +27,18 @@ type memberSurvey struct {
 	unknownMembers etcd.Members
 	// outvoted is the recorded result of state.Observation.OutvotedMembers.
 	outvoted []etcd.MemberID
+	// declaredLost is spec.lostMembers of the EtcdRestore.
+	declaredLost []etcd.MemberID
 }
 
 // surveyMembers classifies every replica, whether or not it is listed, because the agents' member lists may be
 // outdated. The user's declaration counts only if canDeclareLost allows it, and it names every ID that the replica may
 // have.
 func surveyMembers(c *state.Cluster, declaredLost []etcd.MemberID) memberSurvey {
+	survey := memberSurvey{outvoted: c.Record.OutvotedMembers, declaredLost: declaredLost}
 	if c.MemberToReplace != 0 {
 		declaredLost = append(slices.Clone(declaredLost), c.MemberToReplace)
 	}
-	survey := memberSurvey{outvoted: c.Record.OutvotedMembers}
 	for _, m := range c.Members {
 		absent := absentMember{Member: m, ids: c.KnownIDs(m)}
 		var verdict state.Verdict

@@ -51,7 +51,7 @@ func ImageVersionNote(c *state.Cluster, d decision.Decision) (n decision.Note) {
 	if current, known := templateVersion(c); known && current != next && c.WasFormed() {
 		n.Message = n.Advise(keepVersionAdvice(c))
 	}
-	n.IsBestAdvice = supported && !next.Published()
+	n.IsBestAdvice = true
 	return n
 }
 

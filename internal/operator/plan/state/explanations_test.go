@@ -2,9 +2,9 @@ package state
 
 import "testing"
 
-func TestJoinCausesGivesAdviceOnce(t *testing.T) {
-	got := JoinCauses([]Explanation{{"a", "node 1 is down. Start it"}, {"b", "its disk is full. Grow it"}, {"c", "node 2 is down. Start it"}})
-	if want := "a: node 1 is down. b: its disk is full. Grow it. c: node 2 is down. Start it"; got != want {
+func TestJoinCausesGivesEachCauseOnce(t *testing.T) {
+	got := JoinCauses([]Explanation{{"m1", "PVC data-m1 is full"}, {"m2", "its node is down"}, {"m3", "PVC data-m3 is full"}})
+	if want := "m1 (also m3): PVC data-m1 is full. m2: its node is down"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -18,6 +18,8 @@ type FormedEvidence struct {
 	// Source names the volume or the PVC for a message.
 	Source    string
 	ClusterID etcd.ClusterID
+	// Member has the volume or the PVC.
+	Member *Member
 }
 
 // FormedEvidence returns the volumes and PVCs that belong to a formed cluster. An agent's report of its volume is
@@ -25,14 +27,14 @@ type FormedEvidence struct {
 // ID. Until the status has one, a PVC that is being deleted does not count: the planner waits for its deletion.
 func (o *Observation) FormedEvidence() []FormedEvidence {
 	var evidence []FormedEvidence
-	for _, m := range o.Members {
+	for i, m := range o.Members {
 		switch recorded := o.Record.ClusterID != 0; {
 		case !recorded && m.PVC != nil && m.PVC.Deleting:
 		case recorded && m.HasForeignVolume(): // etcd does not start on this volume, and the other members continue.
 		case m.HasFormedVolume():
-			evidence = append(evidence, FormedEvidence{"the volume of " + string(m.Name), m.Agent.Volume.Authorization.ClusterID})
+			evidence = append(evidence, FormedEvidence{"the volume of " + string(m.Name), m.Agent.Volume.Authorization.ClusterID, &o.Members[i]})
 		case !recorded && m.PVC != nil && m.PVC.ClusterID != 0:
-			evidence = append(evidence, FormedEvidence{"PVC " + m.PVC.Name, m.PVC.ClusterID})
+			evidence = append(evidence, FormedEvidence{"PVC " + m.PVC.Name, m.PVC.ClusterID, &o.Members[i]})
 		}
 	}
 	return evidence
