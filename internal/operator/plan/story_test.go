@@ -8,6 +8,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
@@ -33,7 +34,8 @@ import (
 //	progress                  print the condition of the EtcdRestore
 //	steps                     like run, but print only status.progress of the EtcdRestore
 //
-// The input lines of a command change the simulated cluster before the command runs. See sim.Story.ApplyLine.
+// The input lines of a command change the simulated cluster before the command runs. See sim.Story.ApplyLine. The line
+// "advised Name [PLACEHOLDER=value ...]" runs the printed command of an advice; see story.followAdvice.
 func TestStories(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		var s *story
@@ -41,19 +43,15 @@ func TestStories(t *testing.T) {
 			if d.Cmd == "new" {
 				s = newStory(t, d)
 			}
-			for _, line := range strings.Split(strings.TrimSpace(d.Input), "\n") {
-				if err := s.ApplyLine(line); err != nil {
-					d.Fatalf(t, "%q: %v", line, err)
-				}
-			}
-			s.Settle()
+			s.applyInput(d)
 			switch d.Cmd {
 			case "new":
 				return ""
 			case "next":
 				return formatDecision(s.decide())
 			case "run":
-				return s.run(untilArg(t, d))
+				defer s.requireCure(d)
+				return s.awaited + s.run(untilArg(t, d))
 			case "do":
 				s.Do(s.decide().Action)
 				return ""
@@ -79,12 +77,38 @@ func TestStories(t *testing.T) {
 type story struct {
 	*sim.Story
 	t *testing.T
+	// followed has the names of the advice in the input of the present command.
+	followed []string
+	// awaited has the decisions that were made while a printed command waited.
+	awaited string
+	// unprotectedCA is the Secret that has lost the label of a CA.
+	unprotectedCA string
+}
+
+// applyInput applies the input lines of a command. Advice is what the user could read before the first of them.
+func (s *story) applyInput(d *datadriven.TestData) {
+	var given message.Message
+	if s.followed, s.awaited = nil, ""; strings.Contains(d.Input, "advised ") {
+		given = s.readAdvice()
+	}
+	for _, line := range strings.Split(strings.TrimSpace(d.Input), "\n") {
+		var err error
+		if arguments, isAdvised := strings.CutPrefix(line, "advised "); isAdvised {
+			err = s.followAdvice(given, strings.Fields(arguments))
+		} else {
+			err = s.ApplyLine(line)
+		}
+		if err != nil {
+			d.Fatalf(s.t, "%q: %v", line, err)
+		}
+	}
+	s.Settle()
 }
 
 func newStory(t *testing.T, d *datadriven.TestData) *story {
 	replicas := 3
 	d.MaybeScanArgs(t, "replicas", &replicas)
-	s := &story{sim.NewStory(replicas), t}
+	s := &story{Story: sim.NewStory(replicas), t: t}
 	if d.HasArg("formed") || d.HasArg("until") {
 		s.run(untilArg(t, d))
 		if last := s.decide(); last.Outcome != decision.OutcomeSteady && (untilArg(t, d) == "" || action.Describe(last.Action).Name != untilArg(t, d)) {

@@ -131,7 +131,7 @@ func applyMutants() (map[string]string, error) {
 func plant(t *testing.T, command string, args ...string) string {
 	t.Helper()
 	// Go's test cache tracks only the files that this process accesses, not those that the compiler reads.
-	for _, dir := range []string{plannerDir, "../../../lib/etcd", "../../../lib/timeline", "../../../member/memberapi"} {
+	for _, dir := range []string{plannerDir, "../../../lib", "../../../member/memberapi"} {
 		requireNoError(t, filepath.WalkDir(dir, func(_ string, _ fs.DirEntry, err error) error { return err }))
 	}
 	sources, err := applyMutants()

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -97,6 +98,7 @@ func (s *Story) syncOverlay(event label, i int) {
 		s.members[i].resetPod(&s.model.nodes[i])
 	case podCreated:
 		s.members[i].version, s.members[i].versionStep = s.overlay.Template.Version, nil
+		s.members[i].volume.db.quota = cmp.Or(s.keys.quota, s.members[i].volume.db.quota)
 	case pvcRemoved:
 		s.members[i].volume = volumeOverlay{}
 	case defragFinished:

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -18,6 +19,10 @@ type keyspace struct {
 	archive *memberapi.ArchiveStatus
 	// memoryLimit is in MiB. The key index takes a quarter of the size of the keys.
 	memoryLimit int64
+	// quota is the quota of new pods in MiB, or zero if the story sets that of each member.
+	quota int64
+	// prefixes has the size in MiB of the live keys with each prefix.
+	prefixes map[string]int64
 	// noSpaceAlarms lists the members that have a NOSPACE alarm.
 	noSpaceAlarms []etcd.MemberID
 	// corruptAlarms lists the IDs of members that have a CORRUPT alarm. The model itself supports only one alarm.
@@ -75,6 +80,26 @@ func (k *keyspace) measure(d *database) *memberapi.Usage {
 		u.Steps = append(u.Steps, memberapi.CompactionStep{Revision: revision, FreedBytes: k.freedAt(d, revision) << 20})
 	}
 	return u
+}
+
+func (k *keyspace) parsePrefix(value string) error {
+	prefix, size, _ := strings.Cut(value, ":")
+	return withParsed(func(mib int64) { k.prefixes = map[string]int64{prefix: mib} })(size)
+}
+
+// deleteKeys turns the keys with a prefix into history.
+func (s *Story) deleteKeys(prefix string) {
+	for i := range s.members {
+		db := &s.members[i].volume.db
+		deleted := min(db.live, s.keys.prefixes[prefix])
+		db.live, db.history = db.live-deleted, db.history+deleted
+	}
+	delete(s.keys.prefixes, prefix)
+}
+
+func (s *Story) changeQuota(mib int64) {
+	s.changeSpec(fmt.Sprintf("spec.etcd.quotaBackend %dMi -> %dMi", s.members[0].volume.db.quota, mib))
+	s.keys.quota, s.overlay.Template.QuotaBytes, s.desired.NewVolumeQuota = mib, mib<<20, mib<<20
 }
 
 func (s *Story) setDefragmentation(value string) {

@@ -182,6 +182,8 @@ func (s *Story) podKeywords(i int) keywords {
 		"gone":    func() { n.clients = clientsGone },
 		// All faults and holds of the pod end.
 		"free": func() { m.clearFaults(n) },
+		// A user deletes the pod.
+		"deleted": func() { n.pod, p.holdPhase = podTerminating, false },
 		// The pod, the PVC and the volume are deleted.
 		"lost": func() {
 			n.pod, n.pvc, p.holdPhase, m.volume = podAbsent, pvcAbsent, false, volumeOverlay{}

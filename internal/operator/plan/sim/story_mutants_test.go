@@ -59,7 +59,7 @@ var storyMutants = []mutant{
 		`}) && !hasPVCOfOtherClass(c)`, `}) && !hasPVCOfOtherClass(c) && !planted("asks-for-refused-volumes")`,
 		"refused", "RecreateStatefulSet"},
 	{"stops-what-keeps-a-claim", "lifecycle/hibernation.go",
-		`if c.IsHibernationDelayed() {`, `if c.IsHibernationDelayed() && !planted("stops-what-keeps-a-claim") {`,
+		"if c.IsHibernationDelayed() {\n\t\treturn", `if c.IsHibernationDelayed() && !planted("stops-what-keeps-a-claim") { return`,
 		"hibernate", "ScaleStatefulSet from 1 to 0"},
 	{"goes-on-with-a-changed-template", "action/objects.go",
 		`AllowCached: true, Deferrable: a.Optional`, `AllowCached: true, Deferrable: a.Optional || planted("goes-on-with-a-changed-template")`,

@@ -53,7 +53,8 @@ func (s *Story) restoreKeywords() keywords {
 	return keywords{
 		"old": &r.Verification.Expired, "version": &r.Verification.Version, "size": &r.Verification.SizeBytes, "revision": &r.Verification.Revision,
 		"missing": missingBackupSetter(&r.BackupSource), "shortage": &r.QuotaShortage, "runningBackup": &r.RunningBackup,
-		"instead": &r.SupersededBy,
+		"instead": &r.SupersededBy, "plugin": &r.FromPlugin,
+		"generated": &r.Name, // the name that the API server gave to the EtcdRestore of a printed command
 
 		"name":     s.requestRestore,  // creates an EtcdRestore from a backup
 		"survivor": s.requestRecovery, // creates an EtcdRestore from a survivor
@@ -64,6 +65,17 @@ func (s *Story) restoreKeywords() keywords {
 			r.BackupSource.State, r.BackupSource.Job, r.BackupSource.Failure = state.JobState(jobState), "back-send", failure
 		},
 		"stripped": withParsed(model.stripAnnotations), // the PVCs of this and later epochs lose their annotations
+		"unsuperseded": withParsed(func(epoch uint8) { // the PVCs of this epoch lose the annotation superseded-by-epoch
+			model.updateRestore(func(r *inPlaceRestore) { r.volumes[epoch].superseded = [3]uint8{} })
+		}),
+		"deleted": withParsed(func(epoch uint8) { // the PVCs of this epoch, which is not in use, are deleted
+			model.updateRestore(func(r *inPlaceRestore) { r.volumes[epoch] = epochVolumes{} })
+		}),
+		"status": withParsed(func(epoch uint8) { // the status is reverted to the time of this epoch, whose cluster has the same number
+			model.updateRestore(func(r *inPlaceRestore) { r.recordedID = 0; model.switchEpoch(r, epoch) })
+			model.bootstrap.recordedCluster = epoch
+		}),
+		"labelled": func() { s.overlay.UnlabeledPVCs, s.restore.hideOtherEpochs = state.UnlabeledPVCs{}, false },
 		"hidden":   &s.restore.hideOtherEpochs,
 		"gone":     model.deleteRestore,
 		"kept":     func() { model.updateRestore((*inPlaceRestore).expireRetention) }, // kept=over ends the retention of the old volumes
@@ -144,7 +156,7 @@ func (s *Story) overlayRestore(o *state.Observation) {
 		}
 		overlay.Verification.State = cmp.Or(overlay.Verification.State, r.Verification.State)
 		r.Name, r.Verification, r.QuotaShortage, r.SupersededBy = cmp.Or(overlay.Name, r.Name), overlay.Verification, overlay.QuotaShortage, overlay.SupersededBy
-		r.BackupSource, r.RunningBackup = overlay.BackupSource, overlay.RunningBackup
+		r.BackupSource, r.RunningBackup, r.FromPlugin = overlay.BackupSource, overlay.RunningBackup, overlay.FromPlugin
 		r.BackupSource.Revision = overlay.Verification.Revision
 	}
 	if r := o.Record.Restore; r != nil {

@@ -74,6 +74,7 @@ func (s *Story) simpleSubjects() keywords {
 		"spec":      s.changeSpec,                               // the members' configuration changes; the value describes the change
 		"release":   s.setVersion,                               // the etcd version of the members and the template
 		"version":   s.requestVersion,                           // spec.version changes; needs an earlier "release"
+		"quota":     withParsed(s.changeQuota),                  // etcd's quota changes, in MiB; a member has it from its next pod on
 		"hashed":    s.setComparisonAge,                         // seconds since the last key comparison, which is due once a day
 	}
 }
@@ -121,6 +122,7 @@ func (s *Story) clusterKeywords() keywords {
 		"etcd":       s.versions.pinClusterVersion,     // pins the cluster version; an empty value unpins it
 		"schedule":   &d.Defragmentation.ScheduleError, // the parse error of the defragmentation schedule
 		"defragment": s.setDefragmentation,             // percent/MiB/seconds, or off
+		"maxPause":   &d.Defragmentation.MaxPauseSeconds,
 		"quota":      withParsed(func(mib int64) { o.Template.QuotaBytes = mib << 20 }),
 		"newQuota":   withParsed(func(mib int64) { d.NewVolumeQuota = mib << 20 }),
 		"class":      oneOf(storageClasses[:], func(c uint8) { spec.class, o.PVCTemplateDiff = c, "storageClassName is "+storageClasses[c] }),
@@ -171,6 +173,7 @@ func (s *Story) certificateKeywords() keywords {
 			c.MismatchedSecrets, c.MismatchedCA, c.MismatchInUse = strings.Fields(secret), "demo-client-ca", secret != "" && secret != "demo-client-tls"
 			c.MemberSecretMismatched = secret == "demo-member-tls"
 		},
+		"deleted": s.deleteSecret, "restored": s.restoreSecret,
 		"unsigned": &c.MemberCertsLost, "blind": &c.OperatorLockedOut, "incomplete": &c.Incomplete,
 		"wal":   func(secret string) { c.WAL = state.WALCertificate{Secret: secret, Due: true} },
 		"early": func(expiry string) { c.StillValid, c.EarliestExpiry = true, expiry },
@@ -180,6 +183,24 @@ func (s *Story) certificateKeywords() keywords {
 				c.ExternalProblems = []state.SecretProblem{{Name: parts[0], Reason: reason.Reason(parts[1]), Message: parts[2], Advice: []advice.Advice{advice.CorrectTLSSecret}}}
 			}
 		},
+	}
+}
+
+// deleteSecret has an effect only on the two sides of a mismatch. The operator issues any other certificate again unnoticed.
+func (s *Story) deleteSecret(name string) {
+	switch c := &s.overlay.Certificates; {
+	case name == c.MismatchedCA:
+		*c = state.Certificates{LostCAs: append(c.LostCAs, name)}
+	case slices.Contains(c.MismatchedSecrets, name):
+		*c = state.Certificates{LostCAs: c.LostCAs, SecretsToIssue: []string{name}}
+	}
+}
+
+// restoreSecret puts the original of a CA back.
+func (s *Story) restoreSecret(name string) {
+	c := &s.overlay.Certificates
+	if c.LostCAs = slices.DeleteFunc(c.LostCAs, func(ca string) bool { return ca == name }); name == c.MismatchedCA {
+		*c = state.Certificates{LostCAs: c.LostCAs}
 	}
 }
 
@@ -214,6 +235,8 @@ func (s *Story) etcdKeywords() keywords {
 		"revision":     &s.keys.revision,
 		"memory":       &s.keys.memoryLimit,
 		"archived":     withParsed(func(revision int64) { s.keys.archive = &memberapi.ArchiveStatus{Revision: revision} }),
+		"prefix":       s.keys.parsePrefix, // the keys with a prefix, and their size in MiB: /logs/:340
+		"del":          s.deleteKeys,
 		"update":       e.urls.updatePeerURL,
 		"leader":       withMember(func(r memberRef) { model.leader = r.ordinal }),
 		"corrupt":      withMember(func(r memberRef) { model.alarm = r }),

@@ -68,7 +68,7 @@ func (r *versionRun) run(line string, limit int) bool {
 	for range limit {
 		o := r.Observe()
 		d := plan.Next(r.Desired(), o)
-		r.trace = append(r.trace, d.Message)
+		r.trace = append(r.trace, d.Message.Explanation())
 		if d.Outcome != decision.OutcomeAct {
 			return true
 		}
