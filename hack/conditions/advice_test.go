@@ -5,157 +5,195 @@ import (
 	"errors"
 	"fmt"
 	"go/ast"
-	"go/parser"
-	"go/token"
-	"go/types"
-	"os"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/quorate/quorate/internal/lib/advice"
 )
 
-const exemptionsFile = "testdata/without_cure.txt"
+const outsideFiles = "hack/conditions/testdata/outside/*.txt"
 
-// TestAdviceCures verifies that a story or a test follows the advice of each reason, unless exemptionsFile names the reason.
-// CONTRIBUTING.md describes both. For stories it reads the expected output, which their own tests verify.
-func TestAdviceCures(t *testing.T) {
-	cures, exemptions := findCures(t), readExemptions(t)
-	known := map[string]bool{}
-	for _, s := range sections {
-		constants, err := s.readConstants(repoRoot)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, c := range constants {
-			id := s.table + "/" + c.value
-			known[id] = true
-			switch cause := exemptions[id]; {
-			case s.table == "":
-			case cures[id] == "" && cause == "":
-				t.Errorf("no test follows the advice of %s: %s", id, c.advice)
-			case cures[id] != "" && cause != "":
-				t.Errorf("%s follows the advice of %s: remove it from %s", cures[id], id, exemptionsFile)
-			case cause == "no action" && !noActionPattern.MatchString(c.advice):
-				t.Errorf("%s is listed under \"no action\", but its advice is: %s", id, c.advice)
-			}
+// TestEveryAdviceIsFollowed verifies that a story or a Go test follows each entry of the catalog, unless outsideFiles list it.
+// CONTRIBUTING.md describes all three. For stories it reads the expected output, which their own tests verify.
+func TestEveryAdviceIsFollowed(t *testing.T) {
+	followed, listed := findStories(t), readOutside(t)
+	maps.Copy(followed, findGoTests(t))
+	for _, a := range advice.Catalog() {
+		if err := checkCoverage(a, followed[a.Name], listed[a.Name]); err != nil {
+			t.Errorf("%s: %v", a.Name, err)
 		}
 	}
-	for file, story := range readFiles(t, "internal/operator/plan/testdata") {
-		for _, blocked := range blockedPattern.FindAllStringSubmatch(story, -1) {
-			if exemptions["cluster/"+blocked[1]] == "no action" {
-				t.Errorf("cluster/%s is listed under \"no action\", but needs a person in %s", blocked[1], file)
-			}
-		}
-	}
-	for _, ids := range []map[string]string{cures, exemptions} {
-		for id, where := range ids {
-			if !known[id] {
-				t.Errorf("there is no reason %s (%s)", id, where)
+	for _, files := range []map[string]string{followed, listed} {
+		for name, file := range files {
+			if advice.Lookup(name).Name == "" {
+				t.Errorf("%s: there is no advice %s", file, name)
 			}
 		}
 	}
 }
 
+// checkCoverage takes the files that follow and that list an advice, each of which may be "".
+func checkCoverage(a advice.Advice, followedBy, listedIn string) error {
+	switch {
+	case followedBy != "" && listedIn != "":
+		return fmt.Errorf("%s follows it, so remove it from %s", followedBy, listedIn)
+	case followedBy == "" && changesSomething(a):
+		return errors.New("no test runs its command")
+	case followedBy == "" && listedIn == "":
+		return fmt.Errorf("no test follows it, and %s do not list it", outsideFiles)
+	default:
+		return nil
+	}
+}
+
+// readingPattern matches a command that changes nothing in a cluster. What `kubectl edit` changes, only the user knows.
+var readingPattern = regexp.MustCompile(`^kubectl (?:-n \S+ )?(?:get|describe|logs|events|wait|edit) |` +
+	`^kubectl quorate (?:-n \S+ )?(?:status|usage|backups|etcdctl \S+ -- (?:get|snapshot save)) `)
+
+func changesSomething(a advice.Advice) bool {
+	return a.Command != "" && slices.ContainsFunc(strings.Split(a.Command, " && "), func(part string) bool { return !readingPattern.MatchString(part) })
+}
+
+// readOutside returns the file that lists each advice.
+func readOutside(t *testing.T) map[string]string {
+	listed := map[string]string{}
+	for file, text := range readFiles(t, outsideFiles) {
+		for line := range strings.Lines(text) {
+			name, why, _ := strings.Cut(strings.TrimSpace(line), ": ")
+			switch {
+			case name == "" || name[0] == '#':
+				continue
+			case why == "":
+				t.Errorf("%s: want \"Name: why only the outside can do it\", got %q", file, line)
+			case listed[name] != "":
+				t.Errorf("%s and %s both list %s", file, listed[name], name)
+			}
+			listed[name] = file
+		}
+	}
+	return listed
+}
+
+// findGoTests returns a file that follows each advice. If the command changes something, the file must run a printed command.
+func findGoTests(t *testing.T) map[string]string {
+	followed := map[string]string{}
+	for file, source := range readFiles(t, "*_test.go") {
+		if !strings.Contains(source, "cure.Follow(") {
+			continue
+		}
+		for node := range ast.Preorder(parseSource(t, file, source)) {
+			if call, ok := node.(*ast.CallExpr); ok && selectedName(call.Fun, "cure") == "Follow" {
+				name := selectedName(call.Args[1], "advice")
+				if name == "" {
+					t.Errorf("%s: the argument of cure.Follow must have the form advice.Name", file)
+				} else if !changesSomething(advice.Lookup(name)) || strings.Count(source, ".Command(") > strings.Count(source, "exec.Command(") {
+					followed[name] = file
+				}
+			}
+		}
+	}
+	return followed
+}
+
+// findStories returns a story file that follows each advice.
+func findStories(t *testing.T) map[string]string {
+	followed := map[string]string{}
+	for file, story := range readFiles(t, "internal/operator/*/testdata/*.txt") {
+		names, err := checkStory(story)
+		if err != nil {
+			t.Errorf("%s: %v", file, err)
+		}
+		for _, name := range names {
+			followed[name] = file
+		}
+	}
+	return followed
+}
+
 var (
-	noActionPattern = regexp.MustCompile(`^(None|Wait)\b`)
-	followPattern   = regexp.MustCompile(`(?m)^# follow (\w+/(\w+))(?: in (\d+) steps)?: (.+)$`)
+	followPattern = regexp.MustCompile(`(?m)^# follow (.+?)(?: in (\d+) steps)?$`)
 	// commandPattern matches a command of a story with the comments before it. Its groups are the command with its input, and the output.
 	commandPattern = regexp.MustCompile(`(?:#.*\n|\n)*((?:.+\n)+?)----\n((?:.+\n)*)`)
 	// lastDecisionPattern matches the last line of an output that is not indented, with the message below it.
 	lastDecisionPattern = regexp.MustCompile(`(?m)^[^ (\n].*\n(?:[ (].*\n)*\z`)
 	// healthyPattern matches a healthy decision in the stories of clusters, backups and their deletion, schedules and archives.
 	healthyPattern = regexp.MustCompile(
-		`^(Steady steady/Steady\n|Complete outcome=Complete|Remove DeletionStarted|Scheduled=true Scheduled( after=\w+)?\n|True Archiving:)`)
-	blockedPattern = regexp.MustCompile(`(?m)^Blocked \w+/(\w+)`)
+		`^(Steady reportSteady/Steady\n|Complete outcome=Complete|Remove DeletionStarted|Scheduled=true Scheduled( after=\w+)?\n|True Archiving:)`)
 )
 
-// findCures returns the file that follows the advice of each reason.
-func findCures(t *testing.T) map[string]string {
-	cures := map[string]string{}
-	for file, story := range readFiles(t, "internal/operator/*/testdata/*.txt") {
-		ids, err := checkStory(story)
-		if err != nil {
-			t.Errorf("%s: %v", file, err)
-		}
-		for _, id := range ids {
-			cures[id] = file
-		}
-	}
-	for file, source := range readFiles(t, "*_test.go") {
-		if !strings.Contains(source, "advice.Follow(") {
-			continue
-		}
-		parsed, err := parser.ParseFile(token.NewFileSet(), file, source, 0)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for node := range ast.Preorder(parsed) {
-			if call, ok := node.(*ast.CallExpr); ok && types.ExprString(call.Fun) == "advice.Follow" {
-				cures[strings.Trim(types.ExprString(call.Args[1]), `"`)] = file
-			}
-		}
-	}
-	return cures
-}
-
-// checkStory returns the reasons in the "# follow" comments of a story, and an error for each that the story does not bear out.
-func checkStory(story string) (ids []string, err error) {
+// checkStory returns the names in the "# follow" comments of a story, and an error for each that the story does not bear out.
+func checkStory(story string) (names []string, err error) {
 	commands := commandPattern.FindAllStringSubmatch(story, -1)
-	decision := func(i int) string {
-		if i < 0 || i >= len(commands) {
-			return ""
-		}
-		return lastDecisionPattern.FindString(commands[i][2])
-	}
-	startsOver := func(command []string) bool {
-		return slices.Contains([]string{"new", "archived"}, strings.Fields(command[1])[0])
-	}
 	for i, command := range commands {
 		for _, follow := range followPattern.FindAllStringSubmatch(command[0], -1) {
-			id, reason, quote := follow[1], follow[2], follow[4]
-			steps, _ := strconv.Atoi(cmp.Or(follow[3], "1"))
-			ids = append(ids, id)
-			switch before, after := decision(i-1), decision(i+steps-1); {
-			case !regexp.MustCompile(`\b`+reason+`\b`).MatchString(before) || !strings.Contains(before, quote):
-				err = errors.Join(err, fmt.Errorf("want %s with the advice %q, got: %s", id, quote, before))
-			case steps == 0 || !healthyPattern.MatchString(after):
-				err = errors.Join(err, fmt.Errorf("the advice of %s does not end healthy: %s", id, after))
-			case slices.ContainsFunc(commands[i:i+steps], startsOver):
-				err = errors.Join(err, fmt.Errorf("the story starts over before %s is cured", id))
+			steps, _ := strconv.Atoi(cmp.Or(follow[2], "1"))
+			names = append(names, follow[1])
+			if i == 0 || steps == 0 || i+steps > len(commands) {
+				err = errors.Join(err, fmt.Errorf("the story lacks the steps for %s", follow[1]))
+			} else {
+				err = errors.Join(err, checkSteps(follow[1], commands[i-1][2], commands[i:i+steps]))
 			}
 		}
 	}
-	return ids, err
+	return names, err
 }
 
-// readExemptions returns the cause for which each reason in exemptionsFile needs no test.
-func readExemptions(t *testing.T) map[string]string {
-	text, err := os.ReadFile(exemptionsFile)
-	if err != nil {
-		t.Fatal(err)
+// checkSteps takes the output before the steps, and the steps as matches of commandPattern.
+func checkSteps(name, output string, steps [][]string) error {
+	hasLine := func(pattern string) bool {
+		return slices.ContainsFunc(steps, func(step []string) bool { return regexp.MustCompile(pattern).MatchString(step[1]) })
 	}
-	causes := map[string]string{}
-	for line := range strings.Lines(string(text)) {
-		if id, cause, found := strings.Cut(strings.TrimSpace(line), ": "); found && line[0] != '#' {
-			causes[id] = cause
-		}
+	switch given, before, after := "- "+name+": ", lastDecisionPattern.FindString(output), lastDecisionPattern.FindString(steps[len(steps)-1][2]); {
+	case !strings.Contains(before, given):
+		return fmt.Errorf("want the advice %s, got: %s", name, before)
+	case changesSomething(advice.Lookup(name)) && !hasLine(`(?m)^advised `+regexp.QuoteMeta(name)+`\b`):
+		return fmt.Errorf("the story lacks the line \"advised %s\"", name)
+	case !healthyPattern.MatchString(after) || strings.Contains(after, given):
+		return fmt.Errorf("the advice %s does not end healthy: %s", name, after)
+	case hasLine(`^(new|archived)\b`):
+		return fmt.Errorf("the story starts over before the advice %s has cured it", name)
+	default:
+		return nil
 	}
-	return causes
 }
 
 // TestLabelAloneIsNoCure verifies that a "# follow" comment counts only if the story around it shows the cure.
 func TestLabelAloneIsNoCure(t *testing.T) {
-	const story = "next\n----\nWait pause/Paused\n    Resume it.\n\n# follow cluster/Paused: Resume\nrun\nresume\n----\nSteady steady/Steady\n    Fine.\n"
-	if ids, err := checkStory(story); err != nil || len(ids) != 1 {
-		t.Fatalf("got %v, %v", ids, err)
+	const story = "next\n----\nWait stopIfPaused/Paused\n    Paused.\n    - Resume: Do it.\n\n" +
+		"# follow Resume\nrun\nadvised Resume\n----\nSteady reportSteady/Steady\n    Fine.\n"
+	if names, err := checkStory(story); err != nil || len(names) != 1 {
+		t.Fatalf("got %v, %v", names, err)
 	}
-	for old, broken := range map[string]string{
-		"pause/Paused": "pause/Other", "Resume it": "Wait", "Fine.\n": "Fine.\nWait pause/Paused\n", "run\n": "new\n", "Paused:": "Paused in 2 steps:",
+	for _, change := range [][2]string{
+		{"- Resume", "- Wake"},
+		{"advised Resume", "cluster paused=false"},
+		{"advised Resume", "advised ResumeSchedule"},
+		{"Fine.\n", "Fine.\nWait stopIfPaused/Paused\n"}, // The command does nothing.
+		{"Fine.\n", "Fine.\n    - Resume: Do it.\n"},
+		{"run\n", "new\n"},
+		{"follow Resume", "follow Resume in 2 steps"},
 	} {
-		if _, err := checkStory(strings.Replace(story, old, broken, 1)); err == nil {
-			t.Errorf("the story passes with %q", broken)
+		if _, err := checkStory(strings.Replace(story, change[0], change[1], 1)); err == nil {
+			t.Errorf("the story passes with %q", change[1])
 		}
+	}
+}
+
+// TestListIsNoCureForCommands verifies that only an advice whose command changes nothing can be left to the outside.
+func TestListIsNoCureForCommands(t *testing.T) {
+	for _, a := range []advice.Advice{advice.Resume, advice.DeleteKeys, advice.RestoreFromDatabase, advice.ReplaceLostCAs, advice.BackUpWithoutQuorum} {
+		if checkCoverage(a, "", "list") == nil {
+			t.Errorf("%s may be listed", a.Name)
+		}
+	}
+	if err := checkCoverage(advice.ShowUsage, "", "list"); err != nil {
+		t.Error(err)
+	}
+	if checkCoverage(advice.ShowUsage, "", "") == nil || checkCoverage(advice.ShowUsage, "story", "list") == nil {
+		t.Error("want an error for an advice that is neither followed nor listed, and for one that is both")
 	}
 }

@@ -16,7 +16,6 @@ type constant struct {
 	name, value, file, doc string
 	// meaning describes when the value appears, in Markdown.
 	meaning string
-	advice  string
 }
 
 // parseConstants returns the string constants of the package in dir.
