@@ -54,8 +54,9 @@ func (r *EtcdRestoreReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	case client.IgnoreNotFound(err) != nil:
 		return ctrl.Result{}, fmt.Errorf("read EtcdCluster %q: %w", restore.Spec.ClusterName, err)
 	case err != nil:
-		progress := decision.RestoreStatus{Reason: reason.ClusterNotFound, Message: message.Newf("There is no EtcdCluster %q in this namespace", restore.Spec.ClusterName).
-			Advise(advice.StartFromBackup, advice.DeleteRestore.With("restore", restore.Name))}
+		progress := decision.RestoreStatus{Reason: reason.ClusterNotFound,
+			Message: message.Newf("There is no EtcdCluster %q in this namespace", restore.Spec.ClusterName).
+				Advise(advice.StartFromBackup, advice.DeleteRestore.With("restore", restore.Name))}
 		return ctrl.Result{RequeueAfter: steadyPollInterval}, r.updateStatus(ctx, restore, nil, progress) // The wait becomes Stalled after a grace period.
 	case !r.isResponsible(cluster, restore) || cluster.DeletionTimestamp != nil:
 		return ctrl.Result{}, nil
@@ -113,7 +114,8 @@ func (r *EtcdRestoreReconciler) observeProgress(
 	}
 	progress := activeRestoreProgress(observed)
 	if stalled := findNoProgress(cluster); stalled != nil && observed.Observation.Record.Restore.InProgress() {
-		progress = decision.RestoreStatus{Blocked: true, Reason: reason.NoProgress, Message: diagnosis.Read(cluster.Status.Conditions, cluster.Status.Diagnoses, stalled.Type)}
+		progress = decision.RestoreStatus{Blocked: true, Reason: reason.NoProgress,
+			Message: diagnosis.Read(cluster.Status.Conditions, cluster.Status.Diagnoses, stalled.Type)}
 	}
 	progress.Progress = new(plan.RestoreProgressOf(observed.Desired, observed.Observation))
 	if progress.Blocked {

@@ -19,7 +19,8 @@ func render(text string, option func(*entry), pairs ...string) Advice {
 }
 
 func TestPatchNamesItsFields(t *testing.T) {
-	fields := patchCluster(`spec.storage.size="{size}"`, `spec.etcd.quotaBackend="{quota}"`, `spec.storage.storageClassName="{storageClass}"`, `spec.ids=[{ids...}]`)
+	fields := patchCluster(`spec.storage.size="{size}"`, `spec.etcd.quotaBackend="{quota}"`, `spec.storage.storageClassName="{storageClass}"`,
+		`spec.ids=[{ids...}]`)
 	got := render("Set {fields}", fields, "size", "2Gi", "quota", "", "ids", "a1, b2").String()
 	const want = "Set spec.storage.size to 2Gi and spec.storage.storageClassName to STORAGE_CLASS and spec.ids to [a1, b2]. " +
 		"Run `kubectl -n shop patch etcdcluster.etcd.quorate.dev demo --type merge -p " +
@@ -31,7 +32,8 @@ func TestPatchNamesItsFields(t *testing.T) {
 
 // TestHostileValues verifies that text from a pod, a store or a user cannot change what a command does.
 func TestHostileValues(t *testing.T) {
-	for _, value := range []string{"a b", "a;b", "$(id)", "`id`", "--all", "-A", "a'b", `a"b`, "a\nb", "a\n", "{cluster}", "a, --all", "*", "a&", strings.Repeat("a", 400)} {
+	for _, value := range []string{"a b", "a;b", "$(id)", "`id`", "--all", "-A", "a'b", `a"b`, "a\nb", "a\n", "{cluster}", "a, --all", "*", "a&",
+		strings.Repeat("a", 400)} {
 		if got := render("", kubectl("delete pod {pod} {pods...}"), "pod", value, "pods", value).Command; got != "kubectl -n shop delete pod POD PODS" {
 			t.Errorf("%q gives the command %s", value, got)
 		}
@@ -48,11 +50,12 @@ func TestCatalog(t *testing.T) {
 	for _, entry := range Catalog() {
 		a := entry.In(demo)
 		for fault, isFound := range map[string]bool{
-			"skips a question":                regexp.MustCompile(` (--yes|-y|--force)\b`).MatchString(a.Command),
-			"lacks the API group":             changesWithoutGroup.MatchString(a.Command),
-			"has a command in its text":       strings.Contains(a.Text, "kubectl ") || strings.Contains(a.Text, "`"),
-			"has a link in its text":          strings.Contains(a.Text, "https://"),
-			"does not name what it patches":   patchPattern.MatchString(a.Command) && !regexp.MustCompile(`spec\.|status\.|metadata\.|stringData\.|field|key|reclaim policy`).MatchString(a.Text),
+			"skips a question":          regexp.MustCompile(` (--yes|-y|--force)\b`).MatchString(a.Command),
+			"lacks the API group":       changesWithoutGroup.MatchString(a.Command),
+			"has a command in its text": strings.Contains(a.Text, "kubectl ") || strings.Contains(a.Text, "`"),
+			"has a link in its text":    strings.Contains(a.Text, "https://"),
+			"does not name what it patches": patchPattern.MatchString(a.Command) &&
+				!regexp.MustCompile(`spec\.|status\.|metadata\.|stringData\.|field|key|reclaim policy`).MatchString(a.Text),
 			"deletes a PVC without a warning": regexp.MustCompile(`delete (pvc|pv)\b`).MatchString(a.Command) && !a.DeletesData,
 			"has a stray brace or period":     strings.ContainsAny(a.Text, "{}") || strings.Contains(a.Text, ".."),
 		} {

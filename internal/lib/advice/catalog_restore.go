@@ -6,14 +6,16 @@ const thatRestore = "etcdrestore." + group + " {restore}"
 var (
 	RestoreBackup = define("RestoreBackup", "If the cluster has a backup, restore it. In git, add an EtcdRestore with spec.source: Backup",
 		plugin("restore {cluster}"), deletes("the writes that the backup and the archive lack"), see("docs/restore.md#in-place-restore"))
-	StartFromBackup = define("StartFromBackup", "To create a cluster from a backup, use spec.bootstrap.restore on new volumes. To replace data, use an EtcdRestore",
+	StartFromBackup = define("StartFromBackup",
+		"To create a cluster from a backup, use spec.bootstrap.restore on new volumes. To replace data, use an EtcdRestore",
 		see("docs/restore.md"))
 	NameTimeline = define("NameTimeline", "To replace the data that the cluster has now, set {fields}",
 		patch(thatRestore, `spec.replacesTimeline="{timeline}"`), deletes("the writes that the restored data lacks"))
 	RetryRestoreJob = define("RetryRestoreJob", "When the cause is fixed, delete Job {job} to try again", kubectl("delete job.batch {job}"))
 	RepeatRestore   = define("RepeatRestore", "When the cause is fixed, repeat the restore command. Its flags --backup and --at select other data")
-	RollBackRestore = define("RollBackRestore", "To return to the data that the cluster had, delete EtcdRestore {restore}", kubectl("delete "+thatRestore), givesUp)
-	DeleteRestore   = define("DeleteRestore", "To do without EtcdRestore {restore}, or to make way for another one, delete it, also from git",
+	RollBackRestore = define("RollBackRestore", "To return to the data that the cluster had, delete EtcdRestore {restore}", kubectl("delete "+thatRestore),
+		givesUp)
+	DeleteRestore = define("DeleteRestore", "To do without EtcdRestore {restore}, or to make way for another one, delete it, also from git",
 		kubectl("delete "+thatRestore), givesUp)
 	ShowRestore         = define("ShowRestore", "The status of EtcdRestore {restore} says why, and what to do", kubectl("describe "+thatRestore))
 	BackUpWithoutQuorum = define("BackUpWithoutQuorum", "To save that data first, back up a member without a quorum", plugin("backup {cluster} --without-quorum"))

@@ -64,7 +64,8 @@ func describePlaintext(v View) message.Message {
 	case policy == "":
 		return message.Message{}
 	case policy == memberapi.PlaintextWithPassword && isAuthOff:
-		return message.New("spec.tls.plaintext is WithPassword, but authentication is off, so clients without TLS are refused", advice.EnableAuth, advice.ClosePlaintext)
+		return message.New("spec.tls.plaintext is WithPassword, but authentication is off, so clients without TLS are refused", advice.EnableAuth,
+			advice.ClosePlaintext)
 	case policy == memberapi.PlaintextWithPassword:
 		risk = "Port 2379 also serves clients without TLS. Their passwords and data cross the network unencrypted."
 	case isAuthOff:

@@ -217,7 +217,8 @@ func stalledCondition(v View, previous []metav1.Condition) metav1.Condition {
 		c.Status, c.Reason = metav1.ConditionTrue, string(reason.NoProgress)
 		c.Message = v.printer.Print(v.Decision.Message.Note("There has been no progress for at least five minutes").Advise(advice.ShowEvents))
 	case v.Decision.Reason == reason.Paused && problem != "":
-		c.Status, c.Message = metav1.ConditionTrue, v.printer.Print(message.New(problem, advice.Resume).Note("Quorate does nothing about it while spec.paused is true"))
+		c.Status, c.Message = metav1.ConditionTrue,
+			v.printer.Print(message.New(problem, advice.Resume).Note("Quorate does nothing about it while spec.paused is true"))
 	case v.Decision.Reason == reason.DatabaseNearlyFull:
 		c.Message = "etcd still accepts writes. Condition Ready says how to keep the database from filling up."
 	case v.Decision.Reason == reason.Paused:

@@ -12,7 +12,8 @@ import (
 // because the obstacle may be one slow answer.
 func BlockedDryRun(c *state.Cluster, obstacle message.Message) RestoreStatus {
 	if c.OutageIsNew && c.IsFormed() {
-		return RestoreStatus{Reason: reason.MembersUnreachable, Message: message.New("A member has just become unavailable. The dry run waits to see whether this lasts")}
+		return RestoreStatus{Reason: reason.MembersUnreachable,
+			Message: message.New("A member has just become unavailable. The dry run waits to see whether this lasts")}
 	}
 	obstacle = WithholdLastResorts(c, Decision{Message: obstacle}).Message
 	return RestoreStatus{Reason: reason.DryRunBlocked, Message: message.New("A real restore could not begin now").Join(obstacle.AsNote())}

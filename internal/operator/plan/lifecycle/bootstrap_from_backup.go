@@ -27,7 +27,8 @@ func rollbackAdvice(c *state.Cluster) advice.Advice {
 // reportFailedSendJob is blocked by a Job that has failed or cannot run. Its last advice is for a mistyped backup or store.
 func reportFailedSendJob(c *state.Cluster, source *state.BackupSource, cause string) *decision.Decision {
 	return decision.Blocked(reason.RestoreFailed, cause, source.Advice...).
-		Advise(advice.RetryRestoreJob.With("job", source.Job), cmp.Or(rollbackAdvice(c).Proven(), advice.CorrectSpec.With("field", "spec.bootstrap, if that is the cause")))
+		Advise(advice.RetryRestoreJob.With("job", source.Job),
+			cmp.Or(rollbackAdvice(c).Proven(), advice.CorrectSpec.With("field", "spec.bootstrap, if that is the cause")))
 }
 
 // SkippedRestoreNote says that existing data took precedence over the backup. It is empty if it did not.
@@ -70,7 +71,8 @@ func runSendJob(c *state.Cluster, source *state.BackupSource, candidates []state
 		return decision.Act(action.DeleteSendJob{}, reason.Restoring,
 			fmt.Sprintf("Some volumes lack the snapshot (%s). Copying it again.", joinNamesWithoutSnapshot(candidates, source.SHA256)))
 	case source.State == state.JobFailed:
-		return reportFailedSendJob(c, source, fmt.Sprintf("The backup %s cannot be restored: %s. No volume was changed", source.Location, message.Clause(source.Failure)))
+		return reportFailedSendJob(c, source,
+			fmt.Sprintf("The backup %s cannot be restored: %s. No volume was changed", source.Location, message.Clause(source.Failure)))
 	case source.State == state.JobRunning && source.PodProblem != "":
 		return reportFailedSendJob(c, source,
 			fmt.Sprintf("The pod that copies the backup %s to the members does not run: %s", source.Location, message.Clause(source.PodProblem)))

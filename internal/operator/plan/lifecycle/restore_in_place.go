@@ -210,7 +210,8 @@ func UnusedPVCsNote(c *state.Cluster) (m message.Message) {
 	if len(unused) == 0 || c.Record.Restore.InProgress() {
 		return m
 	}
-	return m.Note("Not in use, and kept without a time limit: PVC " + list.JoinQuoted(unused)).Advise(advice.DeleteUnusedPVCs.With("pvcs", list.Join(unused)).Proven())
+	return m.Note("Not in use, and kept without a time limit: PVC " + list.JoinQuoted(unused)).
+		Advise(advice.DeleteUnusedPVCs.With("pvcs", list.Join(unused)).Proven())
 }
 
 func epochPVCNames(pvcs []state.EpochPVC) []string {

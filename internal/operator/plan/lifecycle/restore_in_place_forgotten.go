@@ -103,7 +103,8 @@ func awaitRestoreResumption(c *state.Cluster) *decision.Decision {
 	if CheckRestoreCanBegin(c, request) == nil && !VerificationStatus(c, request).Blocked {
 		return decision.Wait(reason.VerifyingBackup, cause).Note(fmt.Sprintf("EtcdRestore %q continues once its backup is verified", request.Name))
 	}
-	return decision.Blocked(reason.VolumesSuperseded, cause, advice.ShowRestore.With("restore", request.Name), advice.DeleteRestore.With("restore", request.Name).Proven()).
+	return decision.Blocked(reason.VolumesSuperseded, cause, advice.ShowRestore.With("restore", request.Name),
+		advice.DeleteRestore.With("restore", request.Name).Proven()).
 		Note(fmt.Sprintf("EtcdRestore %q cannot continue. Without it, the old data is kept, and this message says how to return to it", request.Name))
 }
 

@@ -36,7 +36,8 @@ func CheckRestoreCanBegin(c *state.Cluster, request *state.RestoreRequest) *deci
 		return decision.Blocked(reason.RestoreFailed, "The restore must annotate the old PVCs and create new ones. "+request.PVCRejection, advice.AllowRequest)
 	case request.StatefulSetRejection != "":
 		return decision.Blocked(reason.RestoreFailed,
-			"The restore must create the StatefulSet again. The API server refused that in a dry run: "+message.Clause(request.StatefulSetRejection), advice.AllowRequest)
+			"The restore must create the StatefulSet again. The API server refused that in a dry run: "+message.Clause(request.StatefulSetRejection),
+			advice.AllowRequest)
 	}
 	return cmp.Or(
 		checkSpecCanStart(c),
@@ -67,7 +68,8 @@ func checkSpecCanStart(c *state.Cluster) *decision.Decision {
 		return m.Problem != nil && m.Problem.Reason == reason.NoStorageClass && m.PVC != nil && m.PVC.StorageClass == c.StorageClass
 	})
 	if c.IsFormed() && len(missingClass) > 0 {
-		return decision.AwaitMembers(missingClass, reason.NoStorageClass, "The restore needs new volumes, and none can be made").Note(state.NotReadyMessages(missingClass))
+		return decision.AwaitMembers(missingClass, reason.NoStorageClass, "The restore needs new volumes, and none can be made").
+			Note(state.NotReadyMessages(missingClass))
 	}
 	switch {
 	case !c.IsFormed() || !c.Template.Changes.Any():

@@ -82,7 +82,8 @@ func reportUnsafeRemoval(c *state.Cluster, member state.ListedMember, reasonCode
 	remaining := len(c.Voters()) - 1
 	healthy := c.HealthyVotersExcept(member.Entry.ID)
 	if remaining == 0 {
-		return decision.Blocked(reason.MemberLost, fmt.Sprintf("%s: %s. It is the only voter, so it cannot be replaced", member, cause), advice.RestoreBackup.Proven())
+		return decision.Blocked(reason.MemberLost, fmt.Sprintf("%s: %s. It is the only voter, so it cannot be replaced", member, cause),
+			advice.RestoreBackup.Proven())
 	}
 	if d := checkCorruptAlarmCount(c); d != nil {
 		return d
@@ -94,7 +95,8 @@ func reportUnsafeRemoval(c *state.Cluster, member state.ListedMember, reasonCode
 		"%s must be removed (%s). Quorate does that once it is safe. Other voters that are healthy: %d of %d, and %d are needed. Waiting for %s.",
 		member, cause, len(healthy), remaining, etcd.Quorum(remaining), c.ExplainNotReady(unhealthy))
 	if c.LossEvidence(member) != "" && len(c.VotersOutOfQuorumExcept(member.Entry.ID)) > 0 {
-		return decision.WithReplaceAdvice(c, unhealthy, decision.Blocked(reason.MemberLost, text, state.AdviceFor(state.Replicas(unhealthy)...)...).OrAdvise(advice.BringMembersBack))
+		return decision.WithReplaceAdvice(c, unhealthy, decision.Blocked(reason.MemberLost, text, state.AdviceFor(state.Replicas(unhealthy)...)...).
+			OrAdvise(advice.BringMembersBack))
 	}
 	return decision.WithReplaceAdvice(c, unhealthy, decision.AwaitListed(unhealthy, reasonCode, text))
 }

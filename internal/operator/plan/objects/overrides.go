@@ -90,5 +90,6 @@ func ReportOverriddenImage(c *state.Cluster) *decision.Decision {
 		return nil
 	}
 	return decision.Blocked(reason.Overridden,
-		fmt.Sprintf("%s does not run etcd %s, because an admission policy changed its image to %s", m.Name, c.NextVersion(), m.RewrittenImage), advice.CheckMemberImage)
+		fmt.Sprintf("%s does not run etcd %s, because an admission policy changed its image to %s", m.Name, c.NextVersion(), m.RewrittenImage),
+		advice.CheckMemberImage)
 }

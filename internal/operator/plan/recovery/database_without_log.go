@@ -88,7 +88,8 @@ func checkNoLearnerWritesLost(c *state.Cluster, s memberSurvey, survivor state.M
 	if !found {
 		return nil
 	}
-	return reportWritesAtRisk(c, fmt.Sprintf("%s is the voter with the most complete log, and the learner %s has more", survivor.Name, learner.Name), learner, learner)
+	return reportWritesAtRisk(c, fmt.Sprintf("%s is the voter with the most complete log, and the learner %s has more", survivor.Name, learner.Name), learner,
+		learner)
 }
 
 // checkUnreachableWrites blocks the recovery while a member that is known to have unique writes does not answer.

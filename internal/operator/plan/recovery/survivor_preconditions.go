@@ -73,7 +73,8 @@ func reportUndeterminedMembers(c *state.Cluster, survey memberSurvey, restoreNam
 	}
 	undeclarable := list.Filter(survey.undetermined, func(m absentMember) bool { return !canDeclareLost(c, m) })
 	if unread := list.Filter(list.Map(undeclarable, absentMember.member), func(m state.Member) bool { return hasPVCBeyondReplicas(c, m) }); len(unread) > 0 {
-		return decision.Blocked(reason.QuorumLost, fmt.Sprintf("Recovery is blocked: PVC %s may have data, but no pod reads it", list.JoinQuoted(state.PVCNames(unread))),
+		return decision.Blocked(reason.QuorumLost,
+			fmt.Sprintf("Recovery is blocked: PVC %s may have data, but no pod reads it", list.JoinQuoted(state.PVCNames(unread))),
 			advice.StartUnreadPods.With("replicas", len(c.Members)), state.WithVolumesOf(advice.DeleteUnusedPVCs, unread...))
 	}
 	if len(undeclarable) > 0 {

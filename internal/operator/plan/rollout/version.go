@@ -124,6 +124,7 @@ func versionsInUse(c *state.Cluster) []etcd.Version {
 // ReportUnsupportedVersion advises the version that the members have, or else the newest line.
 func ReportUnsupportedVersion(c *state.Cluster) *decision.Decision {
 	lines := etcd.SupportedLines()
-	return decision.Blocked(reason.VersionUnsupported, fmt.Sprintf("This release of Quorate does not support spec.version %q, only %s", c.Version, list.Join(lines)),
+	return decision.Blocked(reason.VersionUnsupported,
+		fmt.Sprintf("This release of Quorate does not support spec.version %q, only %s", c.Version, list.Join(lines)),
 		cmp.Or(keepVersionAdvice(c).If(c.WasFormed()), advice.ChangeVersion.With("version", lines[len(lines)-1])))
 }

@@ -109,7 +109,8 @@ func (s *State) checkQuiescent() string {
 	case s.bootstrap.recordedCluster != 0 && r.hasLaterEpochServed():
 		violation = "older data is served in the place of the latest"
 	case s.options.PVCDeletions && s.hasLeader() && !s.anyNode(func(n *node) bool { return n.confirmed }):
-		violation = violationUnless(d.Outcome == decision.OutcomeBlocked && strings.Contains(d.Message.Explanation(), "are being deleted"), "it never serves, and does not say why")
+		violation = violationUnless(d.Outcome == decision.OutcomeBlocked && strings.Contains(d.Message.Explanation(), "are being deleted"),
+			"it never serves, and does not say why")
 	case s.scope != scopeFull || s.bootstrap.recordedCluster == 0:
 		violation = s.checkBootstrapOrRestoreOutcome(d)
 	default:

@@ -180,7 +180,8 @@ func (s *Story) certificateKeywords() keywords {
 		"source": func(value string) { // my-peer:SecretInvalid:"tls.key is missing"; an empty value clears the problem
 			c.ExternalProblems = nil
 			if parts := strings.SplitN(value, ":", 3); len(parts) == 3 {
-				c.ExternalProblems = []state.SecretProblem{{Name: parts[0], Reason: reason.Reason(parts[1]), Message: parts[2], Advice: []advice.Advice{advice.CorrectTLSSecret}}}
+				c.ExternalProblems = []state.SecretProblem{{Name: parts[0], Reason: reason.Reason(parts[1]), Message: parts[2],
+					Advice: []advice.Advice{advice.CorrectTLSSecret}}}
 			}
 		},
 	}
