@@ -30,9 +30,10 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/test/cure"
 )
 
 const memberPath = "/spec/template/spec/containers/0"
@@ -356,10 +357,8 @@ func TestWaitWithoutProgress(t *testing.T) {
 	after(5*time.Minute, metav1.ConditionTrue, reason.NoProgress)
 	f.testOperator = f.newOperatorReplica()
 	after(0, metav1.ConditionTrue, reason.NoProgress)
-	readStalled := func() (string, string) {
-		return readCondition(f.settle(t, f.cluster).Status.Conditions, v1alpha1.ConditionStalled)
-	}
-	cure := advice.Follow(t, "cluster/NoProgress", "Waiting for demo-2").Reached(readStalled())
+	showEvents := cure.Follow(t, advice.ShowEvents).Reached(f.readMessage(v1alpha1.ConditionStalled))
+	runCommand(t, showEvents.Command())
 	if last := getCluster(t, f.cluster).Status.Record.Intent; last.Number != intent {
 		t.Errorf("the wait caused the action %+v", last)
 	}
@@ -370,5 +369,5 @@ func TestWaitWithoutProgress(t *testing.T) {
 	for _, agent := range f.agents {
 		agent.updateReport(func(r *memberapi.Report) { r.Etcd.Index, r.Etcd.AppliedIndex, r.Etcd.Ready = 9500, 9500, true })
 	}
-	cure.Cured(readStalled())
+	showEvents.Cured(readCondition(f.settle(t, f.cluster).Status.Conditions, v1alpha1.ConditionStalled))
 }

@@ -31,12 +31,7 @@ func reasonOf(conditions []metav1.Condition, conditionType string) string {
 
 func (s *scheduleFixture) backupHealthMessage() message.Message {
 	s.t.Helper()
-	c := s.settle(s.t, s.cluster)
-	health, err := s.backupObserver().ObserveHealth(s.t.Context(), c)
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	return health.Message.In(advice.Scope{Namespace: c.Namespace, Cluster: c.Name})
+	return s.readMessage(v1alpha1.ConditionBackupHealthy)
 }
 
 func (s *scheduleFixture) backupHealthReason() string {

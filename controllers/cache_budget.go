@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -36,9 +37,6 @@ const (
 
 // DefaultMemoryLimit is the limit in the operator's manifest, in bytes. It is assumed if there is no limit.
 const DefaultMemoryLimit = 512 << 20
-
-// raiseMemoryAdvice names the setting that determines the budget.
-const raiseMemoryAdvice = "Raise resources.limits.memory of the operator's Deployment, and GOMEMLIMIT if it is set."
 
 // CacheBudget divides the operator's cache memory among namespaces, because a tenant can create any number of objects
 // of a megabyte with Quorate's labels. A namespace may use only as much as remains free, which leaves memory for the
@@ -134,7 +132,7 @@ func (b *CacheBudget) tryReserve(id objectID, size int) bool {
 	fits := size <= previous || b.hasRoom(id.Namespace, size)
 	if !fits || b.totalBytes > b.maxBytes {
 		b.warnings.Do(func() {
-			ctrl.Log.Error(nil, "The memory budget for cached objects, or a namespace's share of it, is used up. "+raiseMemoryAdvice,
+			ctrl.Log.Error(nil, "The memory budget for cached objects, or a namespace's share of it, is used up. "+advice.RaiseOperatorMemory.Text,
 				"namespace", id.Namespace, "object", id.String(), "cached", fits, "usedBytes", b.totalBytes, "budgetBytes", b.maxBytes)
 		})
 	}

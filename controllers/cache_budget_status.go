@@ -2,7 +2,6 @@ package controllers
 
 import (
 	"context"
-	"fmt"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -13,6 +12,9 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
+	"github.com/quorate/quorate/internal/lib/message"
 )
 
 // reportOverBudget reports in a cluster's conditions and metrics that its namespace exceeds the CacheBudget and is not reconciled.
@@ -33,12 +35,10 @@ func (r *EtcdClusterReconciler) reportOverBudget(ctx context.Context, name types
 	kept.metrics.markUnmanaged()
 	r.clusters.setConnected(kept, false)
 	r.Observer.Disconnect(name)
-	condition := metav1.Condition{
-		Reason: string(reason.NamespaceTooLarge), ObservedGeneration: cluster.Generation,
-		Message: fmt.Sprintf("Quorate does nothing in namespace %q: its share of the operator's memory has no room for %s. %s "+
-			"Or delete what is not needed, and make unusually large objects smaller. If this message then still names an object, "+
-			"restart the operator, or add any annotation to each object that it names, so that Quorate reads it again.", name.Namespace, omitted, raiseMemoryAdvice),
-	}
+	printer := diagnosis.NewPrinter(cluster.Namespace, cluster.Name, nil)
+	m := message.Newf("Quorate does nothing in namespace %q: its share of the operator's memory has no room for %s", name.Namespace, omitted).
+		Advise(advice.RaiseOperatorMemory, advice.ShrinkNamespace)
+	condition := metav1.Condition{Reason: string(reason.NamespaceTooLarge), ObservedGeneration: cluster.Generation, Message: printer.Print(m)}
 	var desired v1alpha1.EtcdClusterStatus
 	desired.Record.MemberImage = cluster.Status.Record.MemberImage
 	for _, conditionType := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionStalled} {
@@ -54,6 +54,7 @@ func (r *EtcdClusterReconciler) reportOverBudget(ctx context.Context, name types
 	if equality.Semantic.DeepEqual(*before, desired) {
 		return nil
 	}
+	desired.Diagnoses = printer.Diagnoses(desired.Conditions)
 	_, err := r.applyStatus(ctx, v1alpha1.KindEtcdCluster, cluster, desired)
 	return client.IgnoreNotFound(err)
 }

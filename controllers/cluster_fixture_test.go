@@ -5,6 +5,7 @@ package controllers
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,9 +17,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/etcdclient/fake"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -201,7 +205,7 @@ func (f *clusterFixture) runAction(action action.Action) error {
 // runActionOn performs an action with an earlier observation.
 func (f *clusterFixture) runActionOn(c *v1alpha1.EtcdCluster, observed *observe.Result, action action.Action) error {
 	f.t.Helper()
-	return f.performAction(f.t.Context(), c, observed, decision.Decision{Outcome: decision.OutcomeAct, Action: action, Reason: "Test", Message: "A test."})
+	return f.performAction(f.t.Context(), c, observed, *decision.Act(action, "Test", "A test."))
 }
 
 // wantRejected checks that the action fails with an error that contains wantErr, and does not change etcd.
@@ -239,6 +243,21 @@ func (f *clusterFixture) mustRunAction(action action.Action) {
 func (f *clusterFixture) wantStalled(reason string, substrings ...string) {
 	f.t.Helper()
 	wantCondition(f.t, f.settle(f.t, f.cluster).Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue, reason, substrings...)
+}
+
+// readMessage settles the cluster, and returns the message of one of its conditions in parts.
+func (f *clusterFixture) readMessage(conditionType string) message.Message {
+	f.t.Helper()
+	status := f.settle(f.t, f.cluster).Status
+	return diagnosis.Read(status.Conditions, status.Diagnoses, conditionType)
+}
+
+// wantAdvice settles the cluster, and checks that a condition offers the advice.
+func (f *clusterFixture) wantAdvice(conditionType string, want advice.Advice) {
+	f.t.Helper()
+	if m := f.readMessage(conditionType); !slices.ContainsFunc(m.Advice, func(a advice.Advice) bool { return a.Name == want.Name }) {
+		f.t.Fatalf("%s lacks the advice %s: %s", conditionType, want.Name, m)
+	}
 }
 
 // updateCluster applies change to the latest version of the EtcdCluster.

@@ -52,7 +52,8 @@ func TestRestoreStatus(t *testing.T) {
 	queued.Spec.Backup.BackupName = "second"
 	create(t, queued)
 	f.wantRestoreCondition(queued, "WaitingForOtherRestore", `EtcdRestore "back" of this cluster is carried out first. It is blocked. `+
-		`To go ahead of it, delete that EtcdRestore. Its own message is: There is no EtcdBackup "first"`)
+		`There is no EtcdBackup "first"`)
+	f.wantRestoreCondition(queued, "WaitingForOtherRestore", "delete etcdrestore.etcd.quorate.dev back`")
 	remove(t, queued)
 
 	c := getCluster(t, f.cluster)

@@ -41,7 +41,7 @@ func TestUserLifecycle(t *testing.T) {
 		t.Errorf("a cluster without spec.auth is polled after %s", delay)
 	}
 	f.wantUser("app", reason.AuthDisabled)
-	enable := cure.Follow(t, advice.EnableAuthentication).Reached(f.readUserMessage("app"))
+	enable := cure.Follow(t, advice.EnableAuth).Reached(f.readUserMessage("app"))
 	wantNotFound[corev1.Secret](t, keyIn(app, app.SecretName()))
 
 	runCommand(t, enable.Command())
@@ -213,7 +213,7 @@ func TestUserSecretProblems(t *testing.T) {
 	}
 
 	deleted := f.secret(app.SecretName())
-	free := cure.Follow(t, advice.FreeUserSecretName).Reached(f.readUserMessage("taken"))
+	free := cure.Follow(t, advice.FreeName).Reached(f.readUserMessage("taken"))
 	runCommand(t, free.Command())
 	remove(t, deleted)
 	for range 2 {

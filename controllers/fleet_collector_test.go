@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 )
 
 // scrape returns the value of each series. The key is the name and the label values, in the order of the label names.
@@ -101,6 +102,10 @@ func TestMetricsOverBudget(t *testing.T) {
 		f.wantConnections(0)
 	}
 	want(0, 1)
+	f.wantWrites(t, 0, "the same report", func() { want(0, 1) })
+	if d := getCluster(t, f.cluster).Status.Diagnoses; len(d) != 1 || d[0].Advice[0].Name != advice.RaiseOperatorMemory.Name {
+		t.Errorf("the diagnoses are %+v", d)
+	}
 	remove(t, f.cluster)
 	want(-1, -1)
 }

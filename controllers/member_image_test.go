@@ -15,11 +15,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/fair"
 	builders "github.com/quorate/quorate/internal/operator/resource"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/test/cure"
 )
 
 const keptImage, newImage = "member:3.7.3", "new:3.7.3"
@@ -67,6 +68,11 @@ func (f *clusterFixture) readMembersUpToDate() (reason, message string) {
 func (f *clusterFixture) restartOnlyMember() {
 	f.t.Helper()
 	f.updateCluster(restartAfter(2030))
+	f.finishRestart()
+}
+
+func (f *clusterFixture) finishRestart() {
+	f.t.Helper()
 	f.runValidator(newImage, imageWorks)
 	if f.wantImage(newImage, "RollingOut"); f.getPod(0).DeletionTimestamp == nil {
 		f.t.Fatal("the member was not evicted")
@@ -93,7 +99,7 @@ func TestImageAppearsLater(t *testing.T) {
 		t.Errorf("the validation does not check the volume format: %v", env)
 	}
 	f.wantImage(keptImage, "MemberImageUnusable", newImage, etcd.PublishedReleases()[0].String())
-	cure := advice.Follow(t, "cluster/MemberImageUnusable", "load the image").Reached(f.readMembersUpToDate())
+	f.wantAdvice(v1alpha1.ConditionMembersUpToDate, advice.ProvideMemberImage)
 	f.advanceClock(2 * time.Hour)
 	f.IdlePollingAbove = new(0)
 	f.wantWrites(t, 0, "while the image is missing", f.wantSteady)
@@ -110,30 +116,46 @@ func TestImageAppearsLater(t *testing.T) {
 	if pods := len(f.listValidatorPods()); agent != "v0.2.0" || gauge != 1 || pods != 0 {
 		t.Errorf("agent %q, %v outdated members, %d validation pods", agent, gauge, pods)
 	}
-	restart := advice.Follow(t, "cluster/AgentOutdated", "kubectl quorate restart demo").Reached(f.readMembersUpToDate())
+	f.wantAdvice(v1alpha1.ConditionMembersUpToDate, advice.RestartMembers)
 	f.restartOnlyMember()
-	cure.Cured(f.readMembersUpToDate())
+	wantCondition(t, getCluster(t, f.cluster).Status.Conditions, v1alpha1.ConditionMembersUpToDate, metav1.ConditionTrue, "AgentsCurrent")
+}
+
+// TestRestartAdviceCures runs the plugin's command for an outdated agent.
+func TestRestartAdviceCures(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds the plugin")
+	}
+	t.Parallel()
+	f := newClusterFixture(t, 1, nil)
+	f.upgradeOperator()
+	f.runValidator(newImage, imageWorks)
+	restart := cure.Follow(t, advice.RestartMembers).Reached(f.readMessage(v1alpha1.ConditionMembersUpToDate))
+	runCommand(t, restart.Command()+" --wait=false") // This operator reconciles only when the test calls it.
+	f.finishRestart()
 	restart.Cured(f.readMembersUpToDate())
 }
 
 func TestUnsupportedAgents(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 1, nil)
-	readWithAgent := func(version string) (reason, message string) {
+	runAgent := func(version, image, wantReason string) {
+		t.Helper()
 		f.agents[0].updateReport(func(r *memberapi.Report) { r.AgentVersion = version })
 		f.wantSteady()
-		return f.readMembersUpToDate()
+		f.wantImage(image, wantReason)
 	}
 	f.Observer.Version = "v0.3.0"
-	mismatch := advice.Follow(t, "cluster/MemberImageMismatch", "--member-image").Reached(readWithAgent("v0.2.0"))
+	runAgent("v0.2.0", keptImage, "MemberImageMismatch")
+	mismatch := cure.Follow(t, advice.CheckMemberImage).Reached(f.readMessage(v1alpha1.ConditionMembersUpToDate))
 	f.upgradeOperator()
 	f.runValidator(newImage, imageWorks)
-	tooOld := advice.Follow(t, "cluster/AgentTooOld", "kubectl quorate restart demo").Reached(readWithAgent("v0.1.9"))
-	newer := advice.Follow(t, "cluster/AgentNewer", "kubectl quorate restart demo").Reached(readWithAgent("v0.4.0"))
-	f.restartOnlyMember()
-	for _, cure := range []*advice.Cure{mismatch, tooOld, newer} {
-		cure.Cured(f.readMembersUpToDate())
+	for version, reason := range map[string]string{"v0.1.9": "AgentTooOld", "v0.4.0": "AgentNewer"} {
+		runAgent(version, newImage, reason)
+		f.wantAdvice(v1alpha1.ConditionMembersUpToDate, advice.RestartMembers)
 	}
+	f.restartOnlyMember()
+	mismatch.Cured(f.readMembersUpToDate())
 }
 
 // TestRolloutChoosesImage verifies that a rollout waits for the new image, and uses the kept one only if that fails.

@@ -55,14 +55,14 @@ func TestAdviceWaitsUntilOutageLasts(t *testing.T) {
 	f.wantRestoreCondition(dryRun, "MembersUnreachable", "whether this lasts")
 	f.advanceClock(minOutageAge)
 	wantAdvice("lostMembers", true)
-	f.wantRestoreCondition(restore, "QuorumLost", "lostMembers: [a1, a2]")
-	f.wantRestoreCondition(dryRun, "DryRunBlocked", "lostMembers: [a1, a2]")
+	f.wantRestoreCondition(restore, "QuorumLost", "spec.lostMembers to [a1, a2]")
+	f.wantRestoreCondition(dryRun, "DryRunBlocked", "spec.lostMembers to [a1, a2]")
 
 	// The plugin deletes its dry run, so the advice is a flag. With that flag, the preview says what else the recovery needs.
 	preview := f.newRestore("preview", v1alpha1.RestoreSourceSurvivor, "")
 	preview.Spec.DryRun, preview.Labels = true, map[string]string{v1alpha1.LabelCreatedBy: v1alpha1.CreatedByPlugin}
 	create(t, preview)
-	f.wantRestoreCondition(preview, "DryRunBlocked", "--survivor --lost-member a1,a2,")
+	f.wantRestoreCondition(preview, "DryRunBlocked", "--survivor --lost-member=a1,a2`")
 	preview.Spec.LostMembers = []string{"a1", "a2"}
 	update(t, preview)
 	pvc := f.getPVC(1)
@@ -74,5 +74,5 @@ func TestAdviceWaitsUntilOutageLasts(t *testing.T) {
 	f.wantRestoreCondition(preview, "DryRun", "only once you delete its Node")
 
 	f.agents[0].stop() // A dry run keeps its result until there is a new one.
-	f.wantRestoreCondition(dryRun, "DryRunBlocked", "lostMembers: [a1, a2]")
+	f.wantRestoreCondition(dryRun, "DryRunBlocked", "spec.lostMembers to [a1, a2]")
 }

@@ -306,13 +306,13 @@ func TestActionAdviceCures(t *testing.T) {
 		action action.Action
 		fault  func(*simulator)
 	}{
-		{cure.Follow(t, advice.ReissueImmutableSecret), action.IssueCertificates{Secrets: []string{"demo-client-tls"}}, func(s *simulator) {
+		{cure.Follow(t, advice.ReissueSecrets), action.IssueCertificates{Secrets: []string{"demo-client-tls"}}, func(s *simulator) {
 			secret := getAs[corev1.Secret](t, keyIn(s.cluster, "demo-client-tls"))
 			secret.Immutable, secret.Data["tls.crt"] = new(true), []byte("damaged")
 			update(t, secret)
 			s.Observer.Secrets.Forget(client.ObjectKeyFromObject(secret))
 		}},
-		{cure.Follow(t, advice.CorrectPVCClusterID), mark, func(s *simulator) {
+		{cure.Follow(t, advice.CorrectPVCAnnotation), mark, func(s *simulator) {
 			s.agents[2].updateReport(func(r *memberapi.Report) { r.Volume.Authorization = nil })
 			s.annotatePVC(2, v1alpha1.AnnotationFormed, "deadbeef")
 		}},

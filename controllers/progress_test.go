@@ -19,7 +19,7 @@ func TestStuckMember(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
 	f.agents[1].updateReport(func(r *memberapi.Report) { r.Etcd.NoProgress, r.Etcd.Ready = memberapi.NotReceiving, false })
-	f.wantStalled("MemberStuck", "kubectl delete pod demo-1")
+	f.wantStalled("MemberStuck", "kubectl -n "+f.cluster.Namespace+" delete pod demo-1")
 	wantCondition(t, getCluster(t, f.cluster).Status.Conditions, v1alpha1.ConditionQuorumAvailable, metav1.ConditionTrue, "QuorumHealthy", "2/3")
 	if got := getAs[policyv1.PodDisruptionBudget](t, keyIn(f.cluster, "demo")).Spec.MinAvailable.IntValue(); got != 2 {
 		t.Errorf("minAvailable is %d, want 2", got)

@@ -73,14 +73,14 @@ func (r *EtcdClusterReconciler) updateStatus(
 	return nil
 }
 
-// equalExceptMessages reports whether two statuses differ only in their messages. That saves status writes during a
+// equalExceptMessages reports whether two statuses differ only in their messages and diagnoses. That saves status writes during a
 // quick series of actions: each action has its Event, and the messages are updated when the operator next waits.
 func equalExceptMessages(a, b v1alpha1.EtcdClusterStatus) bool {
 	return equality.Semantic.DeepEqual(withoutMessages(a), withoutMessages(b))
 }
 
 func withoutMessages(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
-	s.Conditions, s.Members = slices.Clone(s.Conditions), slices.Clone(s.Members)
+	s.Conditions, s.Members, s.Diagnoses = slices.Clone(s.Conditions), slices.Clone(s.Members), nil
 	for i := range s.Conditions {
 		s.Conditions[i].Message = ""
 	}

@@ -9,15 +9,12 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
-	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
 // requestRun adds validation pods, evictions and defragmentations to a sweepRun.
@@ -52,15 +49,8 @@ func (r *requestRun) runUntil(isDone func() bool) {
 }
 
 func (r *requestRun) completeDisruptions() {
-	for _, pod := range r.listValidatorPods() {
-		pod.Status.ContainerStatuses = []corev1.ContainerStatus{
-			{Name: builders.ContainerName, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}},
-		}
-		updateStatus(r.t, &pod)
-	}
-	budget := getAs[policyv1.PodDisruptionBudget](r.t, client.ObjectKeyFromObject(r.cluster))
-	budget.Status = policyv1.PodDisruptionBudgetStatus{ObservedGeneration: budget.Generation, DisruptionsAllowed: 1}
-	updateStatus(r.t, budget)
+	r.passValidations()
+	r.allowDisruption()
 	pods, _ := r.listPodsAndPVCs()
 	for _, pod := range pods.Items {
 		r.runningPods[pod.UID].agent.updateReport(func(report *memberapi.Report) {

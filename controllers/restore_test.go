@@ -56,7 +56,7 @@ func TestBootstrapFromBackup(t *testing.T) {
 		}
 	}
 	finishJob(t, key, false, backupformat.Result{Reason: backupformat.WrongKey, Message: "the key does not open it"})
-	f.wantStalled("RestoreFailed", "the key does not open it", "then delete Job")
+	f.wantStalled("RestoreFailed", "the key does not open it", "delete job.batch "+job.Name)
 	removeJob(t, job)
 	f.settle(t, c)
 	get(t, key, job)

@@ -108,7 +108,7 @@ func TestOldAnnotationDoesNotReplaceLostCAs(t *testing.T) {
 		remove(t, secret)
 	}
 	wantCondition(t, annotate("one").Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue,
-		string(reason.CertificateAuthorityLost), "a value not used before")
+		string(reason.CertificateAuthorityLost), "rotate-ca=$(date +%s)")
 	annotate("two")
 	if got := f.rotationStage("two"); got != pki.Announced {
 		t.Errorf("with a new value the stage is %s", got)

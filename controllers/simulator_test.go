@@ -10,6 +10,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -28,6 +29,8 @@ type simulator struct {
 	clock       time.Time
 	// onJoin intercepts the operator's join requests to agents.
 	onJoin func(authorize func()) error
+	// onStart, if set, adapts the report of a new pod to the settings of its template.
+	onStart func(*memberapi.Report)
 }
 
 type simulatedPod struct {
@@ -127,6 +130,9 @@ func (s *simulator) startPods(replicas int) (changed bool) {
 			s.volumes[pvc.UID] = waitingReport(s.memberName(i), string(pvc.UID))
 		}
 		report := s.volumes[pvc.UID]
+		if s.onStart != nil {
+			s.onStart(&report)
+		}
 		pod := s.addPod(i, report)
 		a := s.agents[len(s.agents)-1]
 		a.onJoin = func(r memberapi.JoinRequest) error {
@@ -181,6 +187,21 @@ func (s *simulator) syncMembers() (changed bool) {
 		}
 	}
 	return changed
+}
+
+// passValidations lets each validation pod succeed.
+func (s *simulator) passValidations() {
+	for _, pod := range s.listValidatorPods() {
+		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: builders.ContainerName, State: imageWorks}}
+		updateStatus(s.t, &pod)
+	}
+}
+
+// allowDisruption lets the PodDisruptionBudget admit the next eviction.
+func (s *simulator) allowDisruption() {
+	budget := getAs[policyv1.PodDisruptionBudget](s.t, client.ObjectKeyFromObject(s.cluster))
+	budget.Status = policyv1.PodDisruptionBudgetStatus{ObservedGeneration: budget.Generation, DisruptionsAllowed: 1}
+	updateStatus(s.t, budget)
 }
 
 // describeState summarizes the cluster as text, so that the final states of runs can be compared.

@@ -35,7 +35,7 @@ func TestStaleRestore(t *testing.T) {
 			f.wantNextRestore("")
 			f.wantRejected(action.BeginRestore{Name: early.Name, UID: string(early.UID), Epoch: 1}, "not asked for")
 
-			f.wantRestoreCondition(unnamed, "TimelineRequired", fmt.Sprintf(`replacesTimeline: "%s"`, clusterID))
+			f.wantRestoreCondition(unnamed, "TimelineRequired", fmt.Sprintf(`"replacesTimeline":"%s"`, clusterID))
 			unnamed.Spec.ReplacesTimeline = clusterID.String()
 			update(t, unnamed)
 			f.wantNextRestore("unnamed")

@@ -9,9 +9,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	builders "github.com/quorate/quorate/internal/operator/resource"
-	"github.com/quorate/quorate/test/advice"
 	_ "github.com/quorate/quorate/test/fixedreleases"
 )
 
@@ -45,8 +45,9 @@ func (f *clusterFixture) replaceEvictedPod(agentVersion string) {
 func TestVersionLine(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 1, withVersion("3.7.0"))
-	read := func(condition string) (reason, message string) {
-		return readCondition(f.settle(t, f.cluster).Status.Conditions, condition)
+	want := func(conditionType string, status metav1.ConditionStatus, reason string, substrings ...string) {
+		t.Helper()
+		wantCondition(t, f.settle(t, f.cluster).Status.Conditions, conditionType, status, reason, substrings...)
 	}
 	f.agents[0].updateReport(func(r *memberapi.Report) { r.AgentVersion, r.Binary = "v0.2.0", "3.7.0" })
 	f.updateCluster(withVersion("3.7"))
@@ -58,8 +59,9 @@ func TestVersionLine(t *testing.T) {
 	if available := getCluster(t, f.cluster).Status.AvailableVersion; available != "3.7.3" {
 		t.Errorf("the available version is %q", available)
 	}
-	secured := advice.Follow(t, "cluster/KnownVulnerabilities", "To get 3.7.3, restart").Reached(read(v1alpha1.ConditionSecured))
-	upToDate := advice.Follow(t, "cluster/MemberImageUnusable", "a restart takes").Reached(read(v1alpha1.ConditionMembersUpToDate))
+	want(v1alpha1.ConditionSecured, metav1.ConditionFalse, "KnownVulnerabilities", "A restart brings 3.7.3")
+	f.wantAdvice(v1alpha1.ConditionSecured, advice.RestartMembers)
+	want(v1alpha1.ConditionMembersUpToDate, metav1.ConditionFalse, "MemberImageUnusable", "a restart takes")
 
 	// The mirror lacks the new patch. The user backs out, and the member restarts with the image that it had.
 	f.updateCluster(restartAfter(2030))
@@ -80,8 +82,8 @@ func TestVersionLine(t *testing.T) {
 	f.runValidator(newImage, imageWorks)
 	f.replaceEvictedPod(f.Observer.Version)
 	f.wantChosenPatch("3.7.3")
-	secured.Cured(read(v1alpha1.ConditionSecured))
-	upToDate.Cured(read(v1alpha1.ConditionMembersUpToDate))
+	want(v1alpha1.ConditionSecured, metav1.ConditionTrue, "MutualTLS")
+	want(v1alpha1.ConditionMembersUpToDate, metav1.ConditionTrue, "AgentsCurrent")
 	if available := getCluster(t, f.cluster).Status.AvailableVersion; available != "" {
 		t.Errorf("%s is still available", available)
 	}

@@ -8,11 +8,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/test/advice"
 	"github.com/quorate/quorate/test/realetcd"
 )
 
@@ -67,16 +67,16 @@ func TestLinesRestore34(t *testing.T) {
 		return bytes.Contains(content.Bytes(), []byte("clusterVersion3.4"))
 	})
 	s := snapshotFromBytes(content.Bytes())
-	cure := advice.Follow(t, "member/OlderData", "Set spec.version to a release of 3.5.")
 	refusal, ok := errors.AsType[*memberapi.Refusal](newProcessCluster(t, "3.6").pods[0].stage(s))
-	if !ok {
-		t.Fatal("3.6 does not refuse the snapshot")
+	if !ok || refusal.Reason != memberapi.ReasonOlderData || !strings.Contains(refusal.Message, "release of 3.5") {
+		t.Fatalf("3.6 answers the snapshot with %+v", refusal)
 	}
-	cure.Reached(refusal.Reason, refusal.Message)
 	refused, cluster := newProcessCluster(t, "3.7").runSendJob(s), newProcessCluster(t, "3.5")
-	advice.Follow(t, "job/SnapshotRefused", "release of 3.5.").Reached(refused.Reason, refused.Message).Cured(cluster.runSendJob(s).Reason)
+	if accepted := cluster.runSendJob(s); refused.Reason != "SnapshotRefused" || !strings.Contains(refused.Message, "release of 3.5") || accepted.Reason != "" {
+		t.Errorf("the Job ends with %+v on 3.7, and with %+v on 3.5", refused, accepted)
+	}
 	restoreInto(t, cluster.pods, cluster.pods, s, s.restoreOptions())
-	cure.Cured(cluster.pods[0].report().State)
+	cluster.pods[0].awaitState(memberapi.StateRunning)
 	cluster.rollingRestart("3.5")
 	cluster.upgrade("3.6")
 	cluster.upgrade("3.7")

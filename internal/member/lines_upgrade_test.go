@@ -11,6 +11,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -101,8 +102,8 @@ func (c *processCluster) requireOlderDataRefusal(line, wantMessage string) {
 	p := c.pods[0]
 	c.restart(p, line)
 	p.awaitState(memberapi.StateRefused)
-	if r := p.report(); r.Reason != memberapi.ReasonOlderData || !strings.Contains(r.Message, wantMessage) {
-		c.t.Errorf("on %s it says %s: %s", line, r.Reason, r.Message)
+	if r := p.report(); r.Reason != memberapi.ReasonOlderData || !strings.Contains(r.Message, wantMessage) || r.Advice != advice.ChangeVersion.Name {
+		c.t.Errorf("on %s it says %s with the advice %q: %s", line, r.Reason, r.Advice, r.Message)
 	}
 }
 
@@ -148,7 +149,7 @@ func TestLines(t *testing.T) {
 					cluster.join(line)
 				}
 				if i == 0 && line == "3.5" {
-					cluster.requireOlderDataRefusal("3.7", "Set spec.version to a release of 3.6 first")
+					cluster.requireOlderDataRefusal("3.7", "must run etcd 3.6 first")
 					cluster.restart(cluster.pods[0], line)
 				}
 			}

@@ -9,6 +9,7 @@ import (
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/server/v3/wal"
 
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -25,7 +26,8 @@ func TestDataOfTheV2API(t *testing.T) {
 	}
 	sendV2Request("PUT")
 	_, r := p.prepareFor("3.6")
-	if r.Upgrade.State != memberapi.PreparationBlocked || !strings.Contains(r.Upgrade.Message, "v2 API") || r.Volume.UpgradeSnapshot != "" {
+	if r.Upgrade.State != memberapi.PreparationBlocked || !strings.Contains(r.Upgrade.Message, "v2 API") ||
+		r.Upgrade.Advice != advice.RemoveV2Data.Name || r.Volume.UpgradeSnapshot != "" {
 		t.Errorf("with data of the v2 API: %+v, kept before %q", r.Upgrade, r.Volume.UpgradeSnapshot)
 	}
 	sendV2Request("DELETE")

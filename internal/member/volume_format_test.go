@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/member/boot"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/volume"
@@ -30,7 +31,7 @@ func TestUninterpretableVolumeIsLeftUnchanged(t *testing.T) {
 		"unversioned":              {"", false, unknown, "has no format version"},
 		"older":                    {formatField(volume.Format - 1), false, unknown, fmt.Sprint("has format ", volume.Format-1)},
 		"newer":                    {formatField(volume.Format + 1), false, unknown, fmt.Sprint("has format ", volume.Format+1)},
-		"newer, with other paths":  {formatField(volume.Format + 1), true, unknown, "Install the version of Quorate that wrote it"},
+		"newer, with other paths":  {formatField(volume.Format + 1), true, unknown, "Another version of Quorate wrote this volume"},
 		"newer, with other fields": {`"format": "v2", "id": {"uuid": 7},`, false, unknown, `has format "v2"`},
 		"damaged":                  {"garbage", false, memberapi.ReasonVolumeUnusable, "volume.json is damaged"},
 	} {
@@ -53,6 +54,9 @@ func TestUninterpretableVolumeIsLeftUnchanged(t *testing.T) {
 				r := p.report()
 				if r.State != memberapi.StateRefused || r.Reason != c.wantReason || !strings.Contains(r.Message, c.wantMessage) || r.Confirmed {
 					t.Fatalf("got %+v, want a refusal with %s and %q", r, c.wantReason, c.wantMessage)
+				}
+				if c.wantReason == unknown && r.Advice != advice.ReinstallQuorate.Name {
+					t.Errorf("the report has the advice %q", r.Advice)
 				}
 				if r.Volume != (memberapi.Volume{Contents: memberapi.ContentsUnknown}) {
 					t.Errorf("the report describes a volume that was not read: %+v", r.Volume)

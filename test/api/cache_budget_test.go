@@ -21,7 +21,9 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
+	"github.com/quorate/quorate/test/cure"
 )
 
 // TestTenantFillsMemory verifies that a tenant cannot exhaust the operator's memory with EtcdBackups of maximum size.
@@ -69,8 +71,7 @@ func testFullBudget(t *testing.T, backupCount, backupBytes int, env ...string) {
 	if message := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled).Message; !strings.Contains(message, "resources.limits.memory") {
 		t.Errorf("the message does not name the setting: %s", message)
 	}
-	stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
-	cure := advice.Follow(t, "cluster/NamespaceTooLarge", "delete what is not needed").Reached(stalled.Reason, stalled.Message)
+	shrink := cure.Follow(t, advice.ShrinkNamespace).Reached(diagnosis.Read(c.Status.Conditions, c.Status.Diagnoses, v1alpha1.ConditionStalled))
 	if mib := peakMemoryMiB(t, operatorPID); mib > 150 {
 		t.Errorf("the operator used %d MiB, want at most 150 of its limit of 512", mib)
 	} else {
@@ -92,7 +93,7 @@ func testFullBudget(t *testing.T, backupCount, backupBytes int, env ...string) {
 		}
 		return err
 	})
-	cure.Cured(meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionCertificatesValid).Reason) // No kubelet runs here.
+	shrink.Cured(meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionCertificatesValid).Reason) // No kubelet runs here.
 }
 
 // newLargeBackup returns an EtcdBackup object of about size bytes.

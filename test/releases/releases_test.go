@@ -63,7 +63,7 @@ func listChoices(given etcd.Version) map[string]string {
 // listAdvice returns the texts that may advise the user of a release to take another one.
 func listAdvice(given etcd.Version) []string {
 	owned := state.Observation{ThisOperator: "quorate", Record: state.Record{Operator: "quorate"}}
-	texts := []string{given.RestoreAdvice(), plan.Next(state.Desired{Version: "unsupported"}, owned).Message}
+	texts := []string{given.RestoreAdvice(), plan.Next(state.Desired{Version: "unsupported"}, owned).Message.String()}
 	for _, followsLine := range []bool{false, true} {
 		s := status.ForCluster(status.View{Desired: state.Desired{Version: given.String(), FollowsLine: followsLine}}, nil, metav1.Time{})
 		texts = append(texts, s.AvailableVersion, meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionSecured).Message)

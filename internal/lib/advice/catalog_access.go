@@ -11,23 +11,18 @@ var (
 	InstallCertManager = define("InstallCertManager", "Install cert-manager", see("docs/certificates.md#using-cert-manager"))
 	CheckIssuer        = define("CheckIssuer", "If this lasts, check that the {kind} {issuer} of spec.tls.issuerRef, in the API group {group}, "+
 		"exists and is Ready", kubectl("describe certificate.cert-manager.io {certificate}"))
-	ReissueImmutableSecret = define("ReissueImmutableSecret", "To let Quorate issue the immutable Secret {secret} again, delete it",
-		kubectl("delete secret {secret}"))
 )
 
 // Users and authentication.
 var (
-	EnableAuthentication = define("EnableAuthentication", "To have authentication with EtcdUsers, set {fields} in the EtcdCluster",
-		patchCluster(`spec.auth.mode="Enabled"`))
 	DeleteEtcdUsers = define("DeleteEtcdUsers", "Delete the EtcdUsers that are no longer needed",
 		kubectl("delete etcduser."+group+" {users...}"), deletes("their Secrets, and their accounts in etcd"))
 	DeleteUnusedAccounts   = define("DeleteUnusedAccounts", "Remove the users and roles that are not needed, with etcdctl user delete and etcdctl role delete")
 	CreateClusterOfUser    = define("CreateClusterOfUser", "Create that EtcdCluster, or apply an EtcdUser for another one")
 	IssueRootCertificate   = define("IssueRootCertificate", "Issue the certificate in spec.tls.secretRefs.client again, with the common name root")
 	UsePasswordCredentials = define("UsePasswordCredentials", "Create the EtcdUser again with spec.credentials set to Password. That field is immutable")
-	FreeUserSecretName     = define("FreeUserSecretName", "If Secret {secret} is not needed, delete it. Otherwise give the EtcdUser another name",
-		kubectl("delete secret {secret}"), deletes("the content of that Secret"))
-	AllowSecretMetadata = define("AllowSecretMetadata", "Such keys can make other controllers copy the Secret. Remove them from spec.secretMetadata, "+
+	RenameUser             = define("RenameUser", "Apply the EtcdUser under another name, which also names its Secret, and remove this one")
+	AllowSecretMetadata    = define("AllowSecretMetadata", "Such keys can make other controllers copy the Secret. Remove them from spec.secretMetadata, "+
 		"or add them to spec.auth.userSecrets.allowedMetadataKeys of the EtcdCluster", patchCluster(`spec.auth.userSecrets.allowedMetadataKeys=[{keys...}]`))
 	RemoveWildcard = define("RemoveWildcard", "End spec.permissions[{index}].prefix before the *. For all keys, set spec.admin instead",
 		kubectl("patch etcduser."+group+` {user} --type json -p '[{"op":"replace","path":"/spec/permissions/{index}/prefix","value":"{prefix}"}]'`))

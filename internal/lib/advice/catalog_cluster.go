@@ -21,6 +21,14 @@ var (
 	FreeName      = define("FreeName", "Only if nobody needs {kind} {name}, delete it", kubectl("delete {kind} {name}"), deletes("that {kind}"))
 )
 
+// The operator's memory.
+var (
+	RaiseOperatorMemory = define("RaiseOperatorMemory", "Raise resources.limits.memory of the operator's Deployment, and GOMEMLIMIT if it is set",
+		see("docs/fleet.md#memory"))
+	ShrinkNamespace = define("ShrinkNamespace", "To keep the limit, delete what is not needed, and make unusually large objects smaller. "+
+		"If an object is then still named here, add any annotation to it or restart the operator, so that Quorate reads it again")
+)
+
 // Rollouts and versions.
 var (
 	ApproveRestart = define("ApproveRestart", "To approve this restart, set the annotation etcd.quorate.dev/approve", annotateCluster("approve={approval}"))

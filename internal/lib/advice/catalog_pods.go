@@ -70,8 +70,6 @@ var (
 	CreateStorageClass = define("CreateStorageClass", "To keep the spec, create the StorageClass that it names. If it names none, mark one as the default")
 	ProvideVolume      = define("ProvideVolume", "Create a PersistentVolume with ReadWriteOnce and at least {size} for each PVC, "+
 		"or check the provisioner if their StorageClass has one")
-	CorrectPVCClusterID = define("CorrectPVCClusterID", "If the volume of PVC {pvc} is this cluster's, correct its annotation "+group+"/formed",
-		kubectl("annotate --overwrite pvc {pvc} "+group+"/formed={id}"))
 	ReplaceExchangedMember = define("ReplaceExchangedMember", "If the former volume of PVC {pvc} still exists, put it back. "+
 		"Otherwise replace the member with the annotation "+group+"/replace", annotateCluster("replace={id}"), deletes("that PVC and its present volume"))
 )

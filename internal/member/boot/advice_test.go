@@ -3,31 +3,32 @@ package boot
 import (
 	"testing"
 
-	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/member/volume"
-	"github.com/quorate/quorate/test/advice"
 )
 
-// TestRefusalAdvice verifies that etcd starts after the change that each refusal advises.
+// TestRefusalAdvice verifies which advice each refusal names, and that etcd starts after the change that it advises.
 func TestRefusalAdvice(t *testing.T) {
 	type disk = volume.Disk
+	failWith := func(cause string) func(*disk) { return func(d *disk) { d.AccessError = cause } }
 	for _, c := range []struct {
-		cure          *advice.Cure
+		want          advice.Advice
 		cause, follow func(*disk)
 	}{
-		{advice.Follow(t, "member/NewerData", "etcd 3.7 and this pod runs 3.6.3. Set spec.version to that release line"),
-			func(d *disk) { d.Binary.Minor = 6 }, func(d *disk) { d.Binary.Minor = 7 }},
-		{advice.Follow(t, "member/OlderData", "Set spec.version to a release of 3.6"),
-			func(d *disk) { d.Database.Storage, d.Database.Cluster.Minor = nil, 5 }, func(d *disk) { d.Binary.Minor = 6 }},
-		{advice.Follow(t, "member/ForeignData", "Give the pod its own volume back"),
-			func(d *disk) { d.WAL.MemberID = 0xff }, func(d *disk) { d.WAL.MemberID = ourMember }},
-		{advice.Follow(t, "member/VolumeUnusable", "Raise spec.storage.size"),
-			func(d *disk) { d.AccessError = "write: no space left on device" }, func(d *disk) { d.AccessError = "" }},
+		{advice.ChangeVersion, func(d *disk) { d.Binary.Minor = 6 }, func(d *disk) { d.Binary.Minor = 7 }},
+		{advice.ChangeVersion, func(d *disk) { d.Database.Storage, d.Database.Cluster.Minor = nil, 5 }, func(d *disk) { d.Binary.Minor = 6 }},
+		{advice.ReturnVolume, func(d *disk) { d.WAL.MemberID = 0xff }, func(d *disk) { d.WAL.MemberID = ourMember }},
+		{advice.ExpandVolumes, failWith("write: no space left on device"), failWith("")},
+		{advice.FixVolumePermission, failWith("open agent.lock: permission denied"), failWith("")},
+		{advice.CheckDisk, failWith("read-only file system"), failWith("")},
+		{advice.RestartPod, func(d *disk) { d.Crashes = volume.MaxCrashes }, func(d *disk) { d.Crashes = 0 }},
 	} {
 		d := healthyDisk(c.cause)
-		c.cure.Reached(Decide(d).Reason, Decide(d).Message)
-		if c.follow(&d); Decide(d).Action == StartExisting {
-			c.cure.Cured(memberapi.StateRunning)
+		if got := Decide(d); got.Action != Refuse || got.Advice != c.want.Name {
+			t.Errorf("got %+v, want a refusal with the advice %s", got, c.want.Name)
+		}
+		if c.follow(&d); Decide(d).Action != StartExisting {
+			t.Errorf("after the advice %s: %+v", c.want.Name, Decide(d))
 		}
 	}
 }

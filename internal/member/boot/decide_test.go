@@ -96,7 +96,7 @@ func TestDecide(t *testing.T) {
 
 		"written two release lines ago": {
 			disk: healthyDisk(func(d *volume.Disk) { d.Database.Storage, d.Database.Cluster = nil, &etcd.Version{Major: 3, Minor: 5} }),
-			want: Refuse, reason: memberapi.ReasonOlderData, wantMessage: "Set spec.version to a release of 3.6 first"},
+			want: Refuse, reason: memberapi.ReasonOlderData, wantMessage: "must run etcd 3.6 first"},
 		"written one release line ago": {
 			disk: healthyDisk(func(d *volume.Disk) { d.Database.Cluster = &etcd.Version{Major: 3, Minor: 6} }), want: StartExisting},
 
@@ -218,7 +218,7 @@ func TestDecide(t *testing.T) {
 			disk: healthyDisk(func(d *volume.Disk) {
 				d.Crashes, d.LastError, d.Space = 2, "failed to read WAL, cannot be repaired", volume.Space{Size: 1 << 30, Available: 30 << 20}
 			}),
-			want: Refuse, reason: memberapi.ReasonVolumeUnusable, wantMessage: "Raise spec.storage.size"},
+			want: Refuse, reason: memberapi.ReasonVolumeUnusable, wantMessage: "The volume is full"},
 		"died three times without an error": {
 			disk: healthyDisk(func(d *volume.Disk) { d.Crashes = 3 }), want: Refuse, reason: memberapi.ReasonCrashed, wantMessage: "out of memory"},
 
@@ -248,7 +248,7 @@ func TestDecide(t *testing.T) {
 			disk: volume.Disk{AccessError: "read-only file system"}, want: Refuse, reason: memberapi.ReasonVolumeUnusable, wantMessage: "read-only"},
 		"full": {
 			disk: volume.Disk{AccessError: "create .writable: no space left on device"},
-			want: Refuse, reason: memberapi.ReasonVolumeUnusable, wantMessage: "Raise spec.storage.size"},
+			want: Refuse, reason: memberapi.ReasonVolumeUnusable, wantMessage: "The volume is full"},
 		"owned by another user": {
 			disk: volume.Disk{AccessError: "open agent.lock: permission denied"}, want: Refuse, reason: memberapi.ReasonVolumeUnusable, wantMessage: "fsGroup"},
 		"identity damaged": {

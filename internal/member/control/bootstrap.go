@@ -59,7 +59,7 @@ func (h *Handler) authorizeAndStart(
 		err = h.WriteRecord(record)
 	}
 	if err != nil {
-		return nil, memberapi.Refuse(memberapi.ReasonVolumeUnusable, "The authorization cannot be recorded: %v. Repair the volume.", err)
+		return nil, memberapi.Refuse(memberapi.ReasonVolumeUnusable, "The authorization cannot be recorded: %v.", err)
 	}
 	if authorization.Restored == nil {
 		h.Snapshot.Remove(h.Log)
@@ -145,7 +145,7 @@ func (h *Handler) markFormed(req memberapi.FormedRequest) (followUp func() error
 	confirmed.Formed, confirmed.Gate = true, nil
 	record.Authorization = &confirmed
 	if err := h.WriteRecord(record); err != nil {
-		return nil, memberapi.Refuse(memberapi.ReasonVolumeUnusable, "That the cluster is formed cannot be recorded: %v. Repair the volume.", err)
+		return nil, memberapi.Refuse(memberapi.ReasonVolumeUnusable, "That the cluster is formed cannot be recorded: %v.", err)
 	}
 	h.Log.Info("formed", zap.Stringer("clusterID", confirmed.ClusterID))
 	if v.Server != nil {
@@ -174,7 +174,7 @@ func (h *Handler) discardBootstrap(req memberapi.DiscardRequest) (followUp func(
 	}
 	if err != nil {
 		return func() error { return fmt.Errorf("discard: %w", err) },
-			memberapi.Refuse(memberapi.ReasonVolumeUnusable, "The bootstrap cannot be discarded: %v. Repair the volume.", err)
+			memberapi.Refuse(memberapi.ReasonVolumeUnusable, "The bootstrap cannot be discarded: %v.", err)
 	}
 	h.ResetCrashes()
 	h.UpdateView(func(v *View) { v.Server, v.Record, v.Contents = nil, record, memberapi.ContentsEmpty })

@@ -91,7 +91,7 @@ func (h *Handler) forceNewCluster(req memberapi.ForceNewClusterRequest) (followU
 	record := v.Record
 	record.Survivor = &volume.SurvivorGrant{Grant: req.Grant, Log: req.Log, Origin: req.Origin, Gate: req.Gate}
 	if err := h.WriteRecord(record); err != nil {
-		return nil, memberapi.Refuse(memberapi.ReasonVolumeUnusable, "The grant cannot be recorded: %v. Repair the volume.", err)
+		return nil, memberapi.Refuse(memberapi.ReasonVolumeUnusable, "The grant cannot be recorded: %v.", err)
 	}
 	h.SetState(memberapi.StateStarting, "", boot.Survivor.Message, "")
 	return func() error { return h.Lifecycle.ApplyDecision(boot.Survivor) }, nil

@@ -72,7 +72,7 @@ func (s *Staging) Begin(req memberapi.SnapshotRequest) error {
 		err = os.RemoveAll(s.Layout.TempDir())
 	}
 	if err != nil {
-		return memberapi.Refuse(memberapi.ReasonVolumeUnusable, "The volume cannot be cleared for a snapshot: %v. Repair the volume.", err)
+		return memberapi.Refuse(memberapi.ReasonVolumeUnusable, "The volume cannot be cleared for a snapshot: %v.", err)
 	}
 	if err := s.Layout.CheckSpace(req.Size); err != nil {
 		s.setStatus(nil)
@@ -85,7 +85,7 @@ func (s *Staging) Begin(req memberapi.SnapshotRequest) error {
 // Commit stages a completely received snapshot.
 func (s *Staging) Commit(staged memberapi.Snapshot) error {
 	if err := s.Layout.CommitSnapshot(staged.SHA256); err != nil {
-		return memberapi.Refuse(memberapi.ReasonVolumeUnusable, "The snapshot cannot be put in place: %v. Repair the volume.", err)
+		return memberapi.Refuse(memberapi.ReasonVolumeUnusable, "The snapshot cannot be put in place: %v.", err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -113,7 +113,7 @@ func (a *Actor) writeSecret(ctx context.Context, c *v1alpha1.EtcdCluster, kind p
 	want.ResourceVersion, want.UID = live.ResourceVersion, live.UID
 	if err := a.Client.Update(ctx, want, client.FieldOwner(FieldManager)); err != nil {
 		if ptr.Deref(live.Immutable, false) && !kind.IsCA() {
-			err = AdvisedError{err, advice.ReissueImmutableSecret.With("secret", want.Name)}
+			err = AdvisedError{err, advice.ReissueSecrets.With("secrets", want.Name)}
 		}
 		return fmt.Errorf("update Secret %q: %w", want.Name, err)
 	}

@@ -43,7 +43,7 @@ func (a *Actor) markVolume(ctx context.Context, s *Scope, name etcd.MemberName, 
 	}
 	if markedID := pvc.Annotations[v1alpha1.AnnotationFormed]; markedID != "" && markedID != id.String() && a.fetchAuthorization(ctx, s, name, id) == nil {
 		err := fmt.Errorf("claim %s is marked for cluster %s, and no agent says otherwise", pvc.Name, markedID)
-		return AdvisedError{err, advice.CorrectPVCClusterID.With("pvc", pvc.Name, "id", id)}
+		return AdvisedError{err, advice.CorrectPVCAnnotation.With("pvc", pvc.Name, "clusterID", id)}
 	}
 	memberID, err := a.resolveMemberID(ctx, s, name, pvc, id)
 	if err != nil {

@@ -17,7 +17,7 @@ func TestReportFieldsAreClassified(t *testing.T) {
 	measurements := strings.Fields(`Etcd.Index Etcd.AppliedIndex Etcd.Revision Etcd.Position Etcd.DBSize Etcd.DBSizeInUse Etcd.VolumeSize
 		Etcd.VolumeAvailable Etcd.SyncLatency Etcd.Compacted Etcd.Hashes Etcd.Comparing Etcd.Usage Archive
 		Etcd.Clients.Plaintext Etcd.Clients.Certificates Etcd.Sending`)
-	compared := strings.Fields(`Member State Reason Message Confirmed Binary AgentVersion VolumeFormat Upgrade Snapshot Log Database LocalMembers
+	compared := strings.Fields(`Member State Reason Message Advice Confirmed Binary AgentVersion VolumeFormat Upgrade Snapshot Log Database LocalMembers
 		Volume.ID Volume.Contents Volume.EmptyStarts Volume.RestartWouldCount Volume.Authorization Volume.UpgradeSnapshot Volume.Halted
 		Volume.Survived Volume.ForkShortfall Trust.OnDisk Trust.Loaded Trust.Control Trust.Leaves
 		Etcd.ClusterID Etcd.MemberID Etcd.Leader Etcd.Stalled Etcd.IsLearner Etcd.Voters Etcd.Term Etcd.Quota Etcd.Version Etcd.Storage

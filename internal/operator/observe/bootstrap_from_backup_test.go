@@ -47,7 +47,7 @@ func TestOriginUnchecked(t *testing.T) {
 		request, _ := mustObserveRestore(t, newCluster(setFormed), newTestRestore(c.from), encrypted, signed)
 		obs := state.Observation{RestoreRequest: request, Record: state.Record{Restore: &state.RestoreRecord{UID: "u1", Completed: true}}}
 		status := plan.RestoreStatusOf(state.Desired{}, obs, decision.Decision{})
-		if !status.Complete || strings.Contains(status.Message, "was not checked") != c.unchecked {
+		if !status.Complete || strings.Contains(status.Message.String(), "was not checked") != c.unchecked {
 			t.Errorf("restored from %s: %+v", c.name, status)
 		}
 	}

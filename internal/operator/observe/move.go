@@ -2,6 +2,7 @@ package observe
 
 import (
 	"context"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -31,39 +32,60 @@ func desiredMove(c *v1alpha1.EtcdCluster) state.Move {
 	return move
 }
 
-// importFlags are the flags that a printed import command may have. Each takes a value. Others could make the user's plugin
-// run another image, or send credentials elsewhere.
-var importFlags = []string{
-	"--into", "-f", "--external", "--from", "--endpoints", "--pause-limit", "--labels", "--annotations", "--run-as-user",
-	"--etcd-user", "--etcd-password-secret", "--tls-secret", "--context",
-}
+// importFlags and importListFlags are the flags that a printed import command may have. Each takes a value. Others could make the user's plugin
+// run another image, or send credentials elsewhere. A list becomes a repeated flag, because a plain word has no comma.
+var (
+	importFlags = []string{
+		"--into", "-f", "--external", "--from", "--pause-limit", "--run-as-user", "--etcd-user", "--etcd-password-secret", "--tls-secret", "--context",
+	}
+	importListFlags = []string{"--endpoints", "--labels", "--annotations"}
+)
 
 // parseMoveCommand returns the namespace and the other arguments of the annotation AnnotationMoveCommand, which anybody who may edit
 // the EtcdCluster can change. A value that is no plain word becomes a placeholder.
 func parseMoveCommand(annotation string) (namespace string, arguments []string) {
-	const maxCommandLength = 500
-	rest, isImport := strings.CutPrefix(bounds.Truncate(annotation, maxCommandLength), "kubectl quorate import ")
-	for words := strings.Fields(rest); isImport && len(words) > 0; words = words[1:] {
-		if !strings.HasPrefix(words[0], "-") {
-			if len(arguments) == 0 && advice.IsPlainWord(words[0]) {
-				arguments = append(arguments, words[0])
-			}
+	const maxCommandLength = 1000
+	if len(annotation) > maxCommandLength { // A truncated value would look valid.
+		return "", []string{"FLAGS"}
+	}
+	var operands []string
+	for words := shellWordPattern.FindAllString(annotation, -1); len(words) > 0; words = words[1:] {
+		flag, value, hasValue := strings.Cut(words[0], "=")
+		if !strings.HasPrefix(flag, "-") {
+			operands = append(operands, words[0])
 			continue
 		}
-		flag, value, hasValue := strings.Cut(words[0], "=")
-		if !hasValue && len(words) > 1 {
+		if !hasValue && len(words) > 1 && (words[1] == "-" || !strings.HasPrefix(words[1], "-")) {
 			value, words = words[1], words[1:]
 		}
-		if !advice.IsPlainWord(value) {
-			value = "VALUE"
-		}
-		if flag == "-n" || flag == "--namespace" {
-			namespace = value
-		} else if slices.Contains(importFlags, flag) {
-			arguments = append(arguments, flag, value)
+		switch {
+		case flag == "-n" || flag == "--namespace":
+			namespace = toPlainWord(value)
+		case slices.Contains(importListFlags, flag):
+			for item := range strings.SplitSeq(value, ",") {
+				arguments = append(arguments, flag, toPlainWord(item))
+			}
+		case slices.Contains(importFlags, flag):
+			arguments = append(arguments, flag, toPlainWord(value))
 		}
 	}
+	switch {
+	case len(operands) < 3 || strings.Join(operands[:3], " ") != "kubectl quorate import":
+		return "", nil
+	case len(operands) > 3 && advice.IsPlainWord(operands[3]): // the StatefulSet
+		arguments = slices.Insert(arguments, 0, operands[3])
+	}
 	return namespace, arguments
+}
+
+// shellWordPattern matches a word with the single quotes that the plugin writes.
+var shellWordPattern = regexp.MustCompile(`(?:'[^']*'|\\.|\S)+`)
+
+func toPlainWord(value string) string {
+	if !advice.IsPlainWord(value) {
+		return "VALUE"
+	}
+	return value
 }
 
 // observeMoveJob stores the state of the Job that copies spec.bootstrap.from in res. The agents report what it has copied.

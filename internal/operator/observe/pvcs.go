@@ -19,7 +19,6 @@ import (
 
 // observePVCs stores the state of each member's PVC in res.Observation.Members.
 func (o *Observer) observePVCs(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
-	expandableByClass := map[string]bool{}
 	for i := range res.Observation.Members {
 		m := &res.Observation.Members[i]
 		pvc := res.PVCs[m.Name]
@@ -30,20 +29,29 @@ func (o *Observer) observePVCs(ctx context.Context, c *v1alpha1.EtcdCluster, res
 		if sts := res.ownedStatefulSet(c); sts != nil {
 			summary.PredatesStatefulSet = pvc.CreationTimestamp.Before(&sts.CreationTimestamp)
 		}
-		if summary.SizeBytes < res.Desired.StorageSize {
-			if _, known := expandableByClass[summary.StorageClass]; !known {
-				expandable, err := o.isClassExpandable(ctx, summary.StorageClass)
-				if err != nil {
-					return err
-				}
-				expandableByClass[summary.StorageClass] = expandable
-			}
-			summary.Expandable = expandableByClass[summary.StorageClass]
-		}
 		if resource.RequestedSpecClass(c, pvc) {
 			summary.StorageClass = res.Desired.StorageClass
 		}
 		m.PVC = summary
+	}
+	return o.observeExpandability(ctx, res)
+}
+
+// observeExpandability costs a request for each StorageClass, so it asks only while a volume must grow, or an advice may say so.
+func (o *Observer) observeExpandability(ctx context.Context, res *Result) (err error) {
+	mayAdviseExpansion := state.NewCluster(res.Desired, res.Observation).MayAdviseExpansion()
+	expandableByClass := map[string]bool{}
+	for _, m := range res.Observation.Members {
+		if m.PVC == nil || m.PVC.SizeBytes >= res.Desired.StorageSize && !mayAdviseExpansion {
+			continue
+		}
+		class := ptr.Deref(res.PVCs[m.Name].Spec.StorageClassName, "")
+		if _, known := expandableByClass[class]; !known {
+			if expandableByClass[class], err = o.isClassExpandable(ctx, class); err != nil {
+				return err
+			}
+		}
+		m.PVC.Expandable = expandableByClass[class]
 	}
 	return nil
 }

@@ -81,6 +81,11 @@ func describeLostCAs(certs state.Certificates) message.Message {
 	return message.New(unusableCAMessage(certs)).Note("See condition Ready")
 }
 
+// lostCAAdvice is the only advice for a lost CA that also works during a pause.
+func (v View) lostCAAdvice() advice.Advice {
+	return advice.RestoreSecrets.With("secrets", list.Join(v.Observation.Certificates.LostCAs)).If(v.Observation.HasLostCA())
+}
+
 func unusableCAMessage(certs state.Certificates) string {
 	return fmt.Sprintf("The certificate authority in Secret %s is missing or unusable", list.JoinQuoted(certs.LostCAs))
 }

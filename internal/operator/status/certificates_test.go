@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -16,14 +17,14 @@ func TestLostCAIsBeingReplaced(t *testing.T) {
 	for r, want := range map[state.Rotation]string{
 		{Name: "one", Stage: state.RotationNotStarted}:                          "See condition Ready.",
 		{Name: "one", Stage: state.RotationAnnounced}:                           "are being replaced (rotate-ca=one).",
-		{Name: "one", Stage: state.RotationAnnounced, GracePeriodEnd: deadline}: "Clients must load ca.crt from their Secret again before " + deadline,
+		{Name: "one", Stage: state.RotationAnnounced, GracePeriodEnd: deadline}: "clients load their Secret again before " + deadline,
 	} {
 		var v View
 		v.Observation.Record.ClusterID = 1
 		v.Observation.Certificates.LostCAs = []string{"demo-client-ca"}
 		v.Observation.Certificates.Rotation = &r
-		if got := certificatesValidCondition(v).Message; !strings.Contains(got, want) || !strings.Contains(got, "demo-client-ca") {
-			t.Errorf("%+v: the message is %q, want %q in it", r, got, want)
+		if c, _ := readCondition(v, v1alpha1.ConditionCertificatesValid); !strings.Contains(c.Message, want) || !strings.Contains(c.Message, "demo-client-ca") {
+			t.Errorf("%+v: the message is %q, want %q in it", r, c.Message, want)
 		}
 	}
 }
@@ -33,7 +34,7 @@ func TestLostCAIsBeingReplaced(t *testing.T) {
 func TestCertificatesOfAStalledCluster(t *testing.T) {
 	v := View{Decision: decision.Decision{Outcome: decision.OutcomeBlocked, Reason: reason.NameTaken}}
 	v.Observation.Certificates.SecretsToIssue = []string{"demo-member-tls"}
-	if got := certificatesValidCondition(v).Message; !strings.HasSuffix(got, "See condition Stalled.") {
+	if _, got := readCondition(v, v1alpha1.ConditionCertificatesValid); !strings.HasSuffix(got.String(), "See condition Stalled.") {
 		t.Errorf("the message is %q", got)
 	}
 }

@@ -9,10 +9,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/state"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/test/cure"
 )
 
 // TestPlaintextStatus verifies that the status lists each plaintext user once, and that Secured is false until no member serves plaintext.
@@ -30,7 +31,7 @@ func TestPlaintextStatus(t *testing.T) {
 	}
 	requireInsecure := func(text string) {
 		t.Helper()
-		if c := securedCondition(v); c.Status != metav1.ConditionFalse || !strings.Contains(c.Message, text) {
+		if c, _ := readCondition(v, v1alpha1.ConditionSecured); c.Status != metav1.ConditionFalse || !strings.Contains(c.Message, text) {
 			t.Errorf("Secured is %s: %s\nwant %q", c.Status, c.Message, text)
 		}
 	}
@@ -40,16 +41,16 @@ func TestPlaintextStatus(t *testing.T) {
 	}
 	requireInsecure("In use by user a at 10.0.0.3; user b at 10.0.0.1, 10.0.0.2.")
 	first.Auth.Enabled = false
-	requireInsecure("authentication is off, so clients without TLS are refused")
+	requireInsecure("authentication is off, so clients without TLS are refused. " + advice.EnableAuth.Text)
 	second.Clients.Policy = memberapi.PlaintextAnonymous
 	requireInsecure("Whoever reaches it can read and change all data")
-
-	c := securedCondition(v)
-	cure := advice.Follow(t, "cluster/PlaintextAllowed", "set spec.tls.plaintext to Never").Reached(c.Reason, c.Message)
+	requireInsecure(advice.ClosePlaintext.Text)
 	v.Desired.Plaintext, first.Clients = "", memberapi.Clients{}
 	requireInsecure("once all members have restarted")
 	second.Clients = memberapi.Clients{}
-	cure.Cured(securedCondition(v).Reason)
+	if c, _ := readCondition(v, v1alpha1.ConditionSecured); c.Status != metav1.ConditionTrue {
+		t.Errorf("without plaintext, Secured is %+v", c)
+	}
 }
 
 // TestExpiringClientCondition verifies that the condition names the user and the address, and exists only while it is true.
@@ -58,15 +59,15 @@ func TestExpiringClientCondition(t *testing.T) {
 		ExpiringClients: []state.ExpiringClient{{User: "traefik", Address: "10.0.0.5", NotAfter: 1893456000}},
 		Certificates:    state.Certificates{EarliestExpiry: "2030-03-01T00:00:00Z"},
 	}}
-	conditions := buildConditions(v, nil, metav1.Now())
-	c := meta.FindStatusCondition(conditions, v1alpha1.ConditionClientCertificateExpiring)
-	if c == nil || !strings.Contains(c.Message, "user traefik at 10.0.0.5, whose certificate expires 2030-01-01T00:00:00Z") {
+	c, m := readCondition(v, v1alpha1.ConditionClientCertificateExpiring)
+	if !strings.Contains(c.Message, "user traefik at 10.0.0.5, whose certificate expires 2030-01-01T00:00:00Z") {
 		t.Fatalf("got %+v", c)
 	}
-	cure := advice.Follow(t, "cluster/ClientCertificateNotRenewed", "Restart these clients").Reached(c.Reason, c.Message)
+	restart := cure.Follow(t, advice.RestartClients).Reached(m)
 	v.Observation.ExpiringClients = nil
-	if c := meta.FindStatusCondition(buildConditions(v, conditions, metav1.Now()), c.Type); c != nil {
+	conditions := ForCluster(v, []metav1.Condition{c}, metav1.Now()).Conditions
+	if c := meta.FindStatusCondition(conditions, c.Type); c != nil {
 		t.Errorf("the condition stays: %+v", c)
 	}
-	cure.Cured(certificatesValidCondition(v).Reason)
+	restart.Cured(meta.FindStatusCondition(conditions, v1alpha1.ConditionCertificatesValid).Reason)
 }

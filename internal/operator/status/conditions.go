@@ -104,7 +104,7 @@ func (v View) isPVCUpToDate(c *state.PVC) bool {
 func readyCondition(v View) metav1.Condition {
 	reasonCode, m := v.Decision.Reason, v.Decision.Message
 	if problem, inDecision := v.findProblemWhilePaused(); reasonCode == reason.Paused && !inDecision {
-		m = m.Warn(problem)
+		m = message.New("", v.lostCAAdvice()).Warn(problem).Join(m)
 	}
 	if v.Failure.Failed() {
 		reasonCode, m = describeActionFailure(v)
@@ -217,7 +217,8 @@ func stalledCondition(v View, previous []metav1.Condition) metav1.Condition {
 		c.Status, c.Reason = metav1.ConditionTrue, string(reason.NoProgress)
 		c.Message = v.printer.Print(v.Decision.Message.Note("There has been no progress for at least five minutes").Advise(advice.ShowEvents))
 	case v.Decision.Reason == reason.Paused && problem != "":
-		c.Status, c.Message = metav1.ConditionTrue, v.printer.Print(message.New(problem, advice.Resume).Note("Quorate does nothing about it while spec.paused is true"))
+		m := message.New(problem, v.lostCAAdvice(), advice.Resume).Note("Quorate does nothing about it while spec.paused is true")
+		c.Status, c.Message = metav1.ConditionTrue, v.printer.Print(m)
 	case v.Decision.Reason == reason.DatabaseNearlyFull:
 		c.Message = "etcd still accepts writes. Condition Ready says how to keep the database from filling up."
 	case v.Decision.Reason == reason.Paused:

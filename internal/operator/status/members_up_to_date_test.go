@@ -6,6 +6,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -21,7 +22,7 @@ func TestMembersUpToDate(t *testing.T) {
 	}{
 		{"v0.10.1", nil, "AgentOutdated", "The image of demo-0 is outdated"},
 		{"v0.9.0", nil, "AgentOutdated", "The agent of demo-0 is v0.9.0, and the operator is v0.10.1"},
-		{"v0.9.0-rc.1", nil, "AgentOutdated", "kubectl quorate restart demo"},
+		{"v0.9.0-rc.1", nil, "AgentOutdated", "kubectl quorate -n default restart demo"},
 		{"v0.8.9", nil, "AgentTooOld", "from v0.9.0 to v0.10.1"},
 		{"v0.10.2", nil, "AgentNewer", "from v0.9.0 to v0.10.1"},
 		{"v0.8.9", unusable, "MemberImageUnusable", "from v0.9.0 to v0.10.1"},
@@ -38,7 +39,8 @@ func TestMembersUpToDate(t *testing.T) {
 		if tc.change != nil {
 			tc.change(&v)
 		}
-		if c := membersUpToDateCondition(v); c.Status != metav1.ConditionFalse || c.Reason != tc.reason || !strings.Contains(c.Message, tc.message) {
+		if c, _ := readCondition(v, v1alpha1.ConditionMembersUpToDate); c.Status != metav1.ConditionFalse || c.Reason != tc.reason ||
+			!strings.Contains(c.Message, tc.message) {
 			t.Errorf("%s: got %+v, want %s with %q", tc.agent, c, tc.reason, tc.message)
 		}
 	}

@@ -10,12 +10,18 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/utils/ptr"
+
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
+	_ "github.com/quorate/quorate/test/fixedreleases"
 )
 
 // TestStories verifies the status for each View in testdata. A View is written as YAML whose keys are Go field names,
@@ -28,7 +34,7 @@ func TestStories(t *testing.T) {
 		clock := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 		var conditions []metav1.Condition
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
-			v := View{Observation: state.Observation{Image: state.MemberImage{Current: "member:v1", Desired: "member:v1"}}}
+			v := View{Namespace: "default", Name: "demo", Observation: state.Observation{Image: state.MemberImage{Current: "member:v1", Desired: "member:v1"}}}
 			if err := yaml.UnmarshalStrict([]byte(d.Input), &v); err != nil {
 				d.Fatalf(t, "read the view: %v", err)
 			}
@@ -61,6 +67,13 @@ func formatStatus(s v1alpha1.EtcdClusterStatus) string {
 	return b.String()
 }
 
+// readCondition returns a condition of the status for v, and its message in parts. Both are empty if the condition is absent.
+func readCondition(v View, conditionType string) (metav1.Condition, message.Message) {
+	v.Namespace, v.Name = "default", "demo"
+	s := ForCluster(v, nil, metav1.Time{})
+	return ptr.Deref(meta.FindStatusCondition(s.Conditions, conditionType), metav1.Condition{}), diagnosis.Read(s.Conditions, s.Diagnoses, conditionType)
+}
+
 // TestOutvotedAreRemembered verifies that status.record.outvotedMembers is preserved while the cluster has no quorum.
 func TestOutvotedAreRemembered(t *testing.T) {
 	v := View{Observation: state.Observation{Record: state.Record{ClusterID: 0xc1, OutvotedMembers: []etcd.MemberID{0xa1}}}}
@@ -90,10 +103,11 @@ func TestPauseHidesNoLostCA(t *testing.T) {
 		Etcd:         state.EtcdView{QuorumReadOK: true, ClusterID: 0xc1},
 		Certificates: state.Certificates{LostCAs: []string{"demo-peer-ca"}},
 	}}
-	if c := stalledCondition(v, nil); c.Status != metav1.ConditionTrue || !strings.Contains(c.Message, `"demo-peer-ca" is missing`) {
+	if c, _ := readCondition(v, v1alpha1.ConditionStalled); c.Status != metav1.ConditionTrue || !strings.Contains(c.Message, `"demo-peer-ca" is missing`) {
 		t.Errorf("Stalled is %s: %s", c.Status, c.Message)
 	}
-	if c := readyCondition(v); !strings.Contains(c.Message, `"demo-peer-ca" is missing or unusable. Restore it`) {
+	if c, _ := readCondition(v, v1alpha1.ConditionReady); !strings.Contains(c.Message,
+		`"demo-peer-ca" is missing or unusable. If you have a backup of Secret demo-peer-ca, restore it`) {
 		t.Errorf("Ready says: %s", c.Message)
 	}
 }

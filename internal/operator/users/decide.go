@@ -63,7 +63,7 @@ func IsActive(c *v1alpha1.EtcdCluster) bool {
 
 func authDisabled(cluster string) Outcome {
 	return waiting(reason.AuthDisabled,
-		"EtcdCluster %q does not enable authentication, so Quorate manages neither this user nor its Secret.", cluster).advise(advice.EnableAuthentication)
+		"EtcdCluster %q does not enable authentication, so Quorate manages neither this user nor its Secret.", cluster).advise(advice.EnableAuth)
 }
 
 // clusterSpec is the desired state of everything except the individual users.
@@ -93,7 +93,7 @@ func decideEnabled(spec clusterSpec, isOn bool) (bool, Outcome) {
 			"spec.tls.secretRefs.client has the common name %.64q.", spec.operator).advise(advice.IssueRootCertificate)
 	case !spec.enabled:
 		return true, stalled(reason.UsersExist, "Authentication stays on while the cluster has EtcdUsers. "+
-			"Once it is off, their old certificates work again, with full access, until the CAs are rotated.").advise(advice.EnableAuthentication)
+			"Once it is off, their old certificates work again, with full access, until the CAs are rotated.").advise(advice.EnableAuth)
 	default:
 		return true, ready(reason.AuthEnabled, "Authentication is on.")
 	}

@@ -40,7 +40,7 @@ func planSecret(
 		secret = live.DeepCopy()
 	case live != nil && !isLeftover(live, u):
 		return nil, stalled(reason.NameTaken, "Secret %q exists and does not belong to this EtcdUser.", live.Name).
-			advise(advice.FreeUserSecretName.With("secret", live.Name))
+			advise(advice.RenameUser, advice.FreeName.With("kind", "Secret", "name", live.Name))
 	}
 	metadata, refusal := admitMetadata(c, u)
 	resource.SetMetadata(secret, podsettings.MergeMetadata(metadata, c.Spec.CommonMetadata))

@@ -86,6 +86,15 @@ func (c *Cluster) NeedsLargerQuota() bool {
 	return len(c.FullDatabases()) > 0 || ok && (IsNearlyFull(u.LiveBytes, u.Quota) || !c.CompactWhenNeeded && IsNearlyFull(u.LiveBytes+u.HistoryBytes, u.Quota))
 }
 
+// MayAdviseExpansion reports whether a database or a volume is short of space, so that the advice depends on PVC.Expandable.
+func (c *Cluster) MayAdviseExpansion() bool {
+	return c.NeedsLargerQuota() || slices.ContainsFunc(c.Members, func(m Member) bool {
+		r, name := m.Agent, advice.ExpandVolumes.Name
+		return r != nil && (r.Advice == name || r.Upgrade != nil && r.Upgrade.Advice == name || r.Volume.ForkShortfall > 0 ||
+			r.Etcd != nil && (r.Etcd.VolumeNearlyFull || IsNearQuota(r.Etcd.DBSize, c.NewVolumeQuota)))
+	})
+}
+
 // QuotaAdvice names the settings that give the members at least this quota, and this memory limit unless that is zero. Both are in bytes.
 func (c *Cluster) QuotaAdvice(quota, memory int64) advice.Advice {
 	a, size, backend, limit := advice.RaiseQuota, "", "", ""

@@ -104,15 +104,17 @@ func testStore(t *testing.T) {
 func TestMessageForm(t *testing.T) {
 	const link = "https://github.com/quorate/quorate/blob/main/docs/restore.md"
 	for message, want := range map[string]string{
-		"demo-1 is down. Run `kubectl uncordon a`, and `kubectl uncordon b`. See " + link + ".": "",
+		"demo-1 is down. See condition Ready.": "",
 
-		"its pod is starting.":               "as a sentence",
-		"Correct it: etcdctl member update":  "as a sentence",
-		"The pod does not run.. Check it.":   "doubled punctuation",
-		"Waiting for . Check it.":            "doubled punctuation",
-		"See " + link + " and " + link + ".": "more than one link",
+		"its pod is starting.":              "as a sentence",
+		"Correct it: etcdctl member update": "as a sentence",
+		"The pod does not run.. Check it.":  "doubled punctuation",
+		"Waiting for . Check it.":           "doubled punctuation",
+		"See " + link + ".":                 "outside of its advice",
 
-		"Run `kubectl quorate backup demo`, then `kubectl quorate restore demo`.": "more than one command",
+		"Run `kubectl quorate backup demo`.":     "outside of its advice",
+		"Run `kubectl -n a delete pod b`.":       "outside of its advice",
+		"Correct it with etcdctl member update.": "outside of its advice",
 	} {
 		requireError(t, invariant.CheckMessage(message), want)
 	}
