@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -50,6 +51,9 @@ func TestDefaultQuotaGrows(t *testing.T) {
 			m.Advice = m.Advice[:1]
 			raise := cure.Follow(t, advice.RaiseQuota).Reached(m)
 			runCommand(t, raise.Command())
+			if m := s.readMessage(v1alpha1.ConditionReady); strings.Contains(m.String(), raise.Command()) {
+				t.Errorf("the command is still advised: %s", m)
+			}
 			raise.Cured(s.runUntilAtRest())
 			s.wantQuota(tc.wantQuotaMiB, 3)
 			if spec := getCluster(t, s.cluster).Spec; (spec.Etcd.QuotaBackend == nil) != tc.isExpandable {
@@ -122,8 +126,12 @@ func newFilledCluster(t *testing.T, liveMiB int64, hasAlarm, isExpandable bool) 
 // runUntilAtRest also stands in for Kubernetes in an expansion and an eviction, and for etcd's alarms. It returns the reason and message of Ready.
 func (s *simulator) runUntilAtRest() (why, text string) {
 	s.t.Helper()
-	for i, quiet := 0, 0; i < 100 && quiet < 2; i++ {
+	isProgressing := func() bool {
+		return meta.IsStatusConditionTrue(getCluster(s.t, s.cluster).Status.Conditions, v1alpha1.ConditionProgressing)
+	}
+	for i, quiet := 0, 0; i < 100 && (quiet < 2 || isProgressing()); i++ {
 		writes := s.writes.Load()
+		s.advanceClock(time.Second)
 		s.reconcile(s.t, s.cluster)
 		if s.recreateStatefulSet() {
 			continue

@@ -101,6 +101,8 @@ func (c *Cluster) QuotaAdvice(quota, memory int64) advice.Advice {
 	needed, actual := etcdsettings.VolumeBytesForQuota(quota), c.SmallestPVCSize()
 	cannotGrow := needed > actual && c.IsFormed() && slices.ContainsFunc(c.Members, func(m Member) bool { return m.PVC != nil && !m.PVC.Expandable })
 	switch {
+	case cannotGrow && quota <= c.Template.QuotaBytes: // The pending rollout brings it.
+		cannotGrow = false
 	case cannotGrow && quota <= min(actual, c.StorageSize)-etcdsettings.VolumeReserveBytes: // This leaves less room for a defragmentation.
 		backend = FormatQuantity(quota)
 	case cannotGrow:
