@@ -16,7 +16,9 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -168,6 +170,11 @@ func (c *cluster) waitForCondition(conditionType string, status metav1.Condition
 		}
 		return nil
 	})
+}
+
+// readMessage returns the message of a condition in parts.
+func readMessage(o *v1alpha1.EtcdCluster, conditionType string) message.Message {
+	return diagnosis.Read(o.Status.Conditions, o.Status.Diagnoses, conditionType)
 }
 
 // checkCondition returns an error unless the condition has the given status and reason, at the given generation or later.

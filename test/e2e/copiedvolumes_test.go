@@ -13,14 +13,14 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -41,15 +41,14 @@ func TestCopiedVolumes(t *testing.T) {
 	c.copyTo(dir)(staging)
 	copiedCluster := staging.createCluster("demo", 3)
 	copiedCluster.waitForStalled(string(reason.VolumesCopied), "This volume is a copy", "demo-0.demo-peers."+original.name+".svc", "make a new cluster of it")
-	stalled := meta.FindStatusCondition(copiedCluster.object().Status.Conditions, v1alpha1.ConditionStalled)
-	cure := advice.Follow(t, "cluster/VolumesCopied", "make a new cluster of it").Reached(stalled.Reason, stalled.Message)
+	followed := cure.Follow(t, advice.UseCopy).Reached(readMessage(copiedCluster.object(), v1alpha1.ConditionStalled))
 	l.waitForWrites(100)
 
 	copiedCluster.delete()
 	newCluster := staging.createCluster("own", 3, withBootstrapFrom(v1alpha1.BackupSelector{ClaimName: "data-demo-0", File: "data/member/snap/db"}))
 	newCluster.waitForReady()
 	newCluster.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, string(reason.Steady))
-	cure.Cured(reason.Steady)
+	followed.Cured(reason.Steady)
 	got, err := newCluster.client().Get(callContext(t), "", clientv3.WithPrefix())
 	must(t, err)
 	if id := newCluster.object().Status.ClusterID; id == c.object().Status.ClusterID {

@@ -16,7 +16,8 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
 	"github.com/quorate/quorate/test/storeserver"
 )
@@ -46,10 +47,10 @@ func TestMoveBetweenKubernetes(t *testing.T) {
 		s.assertFenced("the target", s.client())
 		s.assertNoBackupOrArchiver()
 	})
-	movedAway := readyCondition(s.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, string(reason.MovedAway)))
-	cure := advice.Follow(t, "cluster/MovedAway", "--undo").Reached(movedAway.Reason, movedAway.Message)
+	movedAway := s.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, string(reason.MovedAway))
+	followed := cure.Follow(t, advice.UndoMove).Reached(readMessage(movedAway, v1alpha1.ConditionReady))
 	second.run(func() { s.runPlugin(append(command, "--undo")...) })
-	cure.Cured(readyCondition(s.waitForReady()).Reason)
+	followed.Cured(readyCondition(s.waitForReady()).Reason)
 	sourceID := s.object().Status.ClusterID
 	undone := s.writeKeys("undone", 10)
 	revision := s.revision()

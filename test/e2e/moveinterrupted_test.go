@@ -18,7 +18,8 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -70,7 +71,7 @@ func (m *interruptedMove) testContinue() {
 	m.operator.start()
 	m.waitForMovePhase(v1alpha1.MoveFenced)
 	moving := m.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, string(reason.Moving), " import old ", " -f "+m.file, "--undo")
-	cure := advice.Follow(m.t, "cluster/Moving", "continue it with").Reached(readyCondition(moving).Reason, readyCondition(moving).Message)
+	followed := cure.Follow(m.t, advice.ContinueMove).Reached(readMessage(moving, v1alpha1.ConditionReady))
 	target := m.login(m.portForward(m.memberName(0), clientPort), nil, rootUser)
 	_, err := target.AlarmDisarm(callContext(m.t), &clientv3.AlarmMember{}) // as etcdctl alarm disarm does
 	m.t.Logf("alarm disarm returns %v", err)
@@ -92,7 +93,7 @@ func (m *interruptedMove) testContinue() {
 	if ready.Spec.Bootstrap != nil {
 		m.t.Errorf("spec.bootstrap is still %+v", ready.Spec.Bootstrap)
 	}
-	cure.Cured(readyCondition(ready).Reason)
+	followed.Cured(readyCondition(ready).Reason)
 	m.assertUndoRefused()
 	m.app.verifyWithLock()
 }

@@ -23,6 +23,8 @@ type Result struct {
 	Message string `json:"message,omitempty"`
 	// Advice names entries of package advice; see Advise. An older release has its advice in Message instead.
 	Advice []string `json:"advice,omitempty"`
+	// Histories is set if the failure is that a timeline has two: it has the end of the archive, and the backup with the other history.
+	Histories *Point `json:"histories,omitempty"`
 	// Warning explains why a successful Check or Probe could not delete objects.
 	Warning string `json:"warning,omitempty"`
 	// Location is the URL of the backup's data, or of the store.

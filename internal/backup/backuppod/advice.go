@@ -57,13 +57,15 @@ var nameableAdvice = []advice.Advice{
 	advice.RestoreArchivedHistory, advice.KeepPresentHistory, advice.RestoreOtherHistory, advice.BootstrapArchivedHistory, advice.BootstrapOtherHistory,
 }
 
-// Advisor builds the advice for a Job from NewJob. A pod is not trusted with a command, so no value comes from its result.
+// Advisor builds the advice for a Job from NewJob. A pod is not trusted with a command, so only Histories comes from its result.
 type Advisor struct {
 	Job *batchv1.Job
 	// StoreName is the name of the Job's EtcdBackupStore, or empty if that is unknown.
 	StoreName string
 	// ReadSecret, unless it is nil, returns the store's Secret or nil. Only the names of its keys become part of an advice.
 	ReadSecret func(name string) *corev1.Secret
+	// Histories is that field of the result, or nil. Its values only select data of the cluster, which the Job does anyway.
+	Histories *backupformat.Point
 }
 
 // Advise returns the advice for the reason and the names that the Job has reported. An unknown name gets none.
@@ -129,7 +131,11 @@ func (a Advisor) Fill(entry advice.Advice) advice.Advice {
 	if a.ReadSecret != nil && (entry == advice.SetS3Credentials || entry == advice.SetAzureCredentials || entry == advice.SetStoreEndpoint) {
 		secret = cmp.Or(a.ReadSecret(SecretName(a.Job)), secret)
 	}
-	entry = entry.With(
+	var end, backup string
+	if a.Histories != nil {
+		end, backup = backupformat.FormatMoment(a.Histories.Time), a.Histories.OtherHistory
+	}
+	entry = entry.With("time", end, "backup", backup,
 		"job", a.Job.Name, "kind", a.ownerKind(), "field", field, "store", a.StoreName, "secret", SecretName(a.Job), "pvc", MountedPVCName(a.Job),
 		"source", r.Source.SecretName, "exclude", strings.Join(append(r.Selection.Exclude, "ENTRY"), ", "), // A patch replaces the whole list.
 		"idKey", cmp.Or(findKey(secret, "access-key-id"), "access-key-id"), "secretKey", cmp.Or(findKey(secret, "secret-access-key"), "secret-access-key"),

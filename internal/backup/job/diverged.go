@@ -3,6 +3,7 @@ package job
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"path"
 	"slices"
@@ -77,6 +78,14 @@ func (e *historiesError) Error() string {
 		text += ". No older backup of this timeline is left, so the archive cannot be restored"
 	}
 	return text
+}
+
+// HistoriesOf returns the value of Result.Histories for an error.
+func HistoriesOf(err error) *backupformat.Point {
+	if e, ok := errors.AsType[*historiesError](err); ok {
+		return &backupformat.Point{Time: e.diverged.divergedFrom.Time, OtherHistory: path.Base(e.diverged.Name)}
+	}
+	return nil
 }
 
 // withAdvice returns the error with its reason, and with an advice for each history that can be restored.

@@ -113,7 +113,8 @@ func (o *Observer) adviseFailure(ctx context.Context, job *batchv1.Job, failure 
 	if failure == nil {
 		return nil
 	}
-	advisor, access, stores := backuppod.Advisor{Job: job}, backuppod.RequestOf(job).Store, &v1alpha1.EtcdBackupStoreList{}
+	advisor := backuppod.Advisor{Job: job, Histories: failure.Histories}
+	access, stores := backuppod.RequestOf(job).Store, &v1alpha1.EtcdBackupStoreList{}
 	_ = o.Cached.List(ctx, stores, client.InNamespace(job.Namespace), client.UnsafeDisableDeepCopy)
 	for _, s := range stores.Items { // A Job has the settings of its store, but not the name.
 		isSame := strings.TrimSuffix(s.Spec.URL, "/") == strings.TrimSuffix(backuppod.WithStoreURL(job, access.URL), "/") &&

@@ -1,0 +1,88 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/test/cure"
+)
+
+// removeTaintOnCleanup removes a taint that a command adds. It returns a function that does so earlier.
+func (i *incident) removeTaintOnCleanup(node, key string) (remove func()) {
+	n := &corev1.Node{}
+	n.Name = node
+	remove = func() {
+		updateClusterScoped(i.t, n, func() {
+			n.Spec.Taints = slices.DeleteFunc(n.Spec.Taints, func(t corev1.Taint) bool { return t.Key == key })
+		})
+	}
+	i.t.Cleanup(remove)
+	return remove
+}
+
+// closedNode restarts a member whose volume is on a node that admits no new pods.
+func (i *incident) closedNode() {
+	keys, node := i.startDemo(), i.pod("demo-1").Spec.NodeName
+	i.t.Cleanup(func() { i.uncordon(node) })
+	kubectl(i.t, "cordon", node)
+	i.deletePod("demo-1")
+	uncordon := cure.Follow(i.t, advice.UncordonNode).Reached(i.waitForFirstAdvice(advice.UncordonNode))
+	i.run(uncordon.Command())
+	uncordon.Cured(i.waitForCure(keys))
+
+	i.removeTaintOnCleanup(node, "dedicated")
+	taint := func() {
+		kubectl(i.t, "taint", "node", node, "dedicated=other:NoSchedule")
+		i.deletePod("demo-1")
+	}
+	taint()
+	remove := cure.Follow(i.t, advice.RemoveNodeTaint).Reached(i.waitForAdvice(advice.RemoveNodeTaint))
+	i.run(remove.Command())
+	remove.Cured(i.waitForCure(keys))
+
+	taint()
+	tolerate := cure.Follow(i.t, advice.TolerateTaint).Reached(i.waitForFirstAdvice(advice.TolerateTaint))
+	i.run(tolerate.Command())
+	tolerate.Cured(i.waitForCure(keys))
+}
+
+// lostNode switches off the leader's node. There are only as many nodes as members, so the new member must share one.
+func (i *incident) lostNode() {
+	keys := i.startDemo()
+	v, before := i.chooseVictim(), i.identities()
+	startNode := disruptNode(i.t, v.node, "stop-node", "start-node")
+	removeTaint := i.removeTaintOnCleanup(v.node, corev1.TaintNodeOutOfService)
+	i.waitForFirstAdvice(advice.BringNodeBack)
+	replace := cure.Follow(i.t, advice.ReplaceLostMember).Reached(i.waitForAdvice(advice.ReplaceLostMember))
+	i.run(replace.Command())
+	mark := cure.Follow(i.t, advice.MarkNodeOutOfService).Reached(i.waitForAdvice(advice.MarkNodeOutOfService))
+	i.run(mark.Command())
+	share := cure.Follow(i.t, advice.ShareNodes).Reached(i.waitForFirstAdvice(advice.ShareNodes))
+	i.run(share.Command())
+	cured := i.waitForCure(keys)
+	replace.Cured(cured)
+	mark.Cured(cured)
+	share.Cured(cured)
+	if i.identities().memberIDs[v.pod] == before.memberIDs[v.pod] {
+		i.t.Errorf("%s was not replaced", v.pod)
+	}
+	removeTaint()
+	startNode()
+}
+
+// lostNodes switches off all nodes but that of the operator.
+func (i *incident) lostNodes() {
+	keys := i.startDemo()
+	lost := slices.DeleteFunc(listWorkerNames(i.t), func(node string) bool { return node == operatorNode(i.t) })
+	disruptNodes(i.t, lost, "stop-node", "start-node")
+	for _, node := range lost {
+		i.removeTaintOnCleanup(node, corev1.TaintNodeOutOfService)
+	}
+	recovery := cure.Follow(i.t, advice.RecoverWithoutMembers).Reached(i.waitForAdvice(advice.RecoverWithoutMembers))
+	i.run(recovery.Command())
+	recovery.Cured(i.waitForCure(keys))
+}

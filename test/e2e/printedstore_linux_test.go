@@ -1,0 +1,182 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"fmt"
+	"path/filepath"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
+	"github.com/quorate/quorate/test/cure"
+)
+
+func withStore(name string) clusterOption {
+	return func(o *v1alpha1.EtcdCluster) { o.Spec.StoreName = name }
+}
+
+// withRecovery lets the cluster come back from its store after a disaster.
+func withRecovery(o *v1alpha1.EtcdCluster) {
+	o.Spec.Bootstrap = &v1alpha1.Bootstrap{IfNoBackup: "StartEmpty", Restore: &v1alpha1.BackupSelector{}}
+}
+
+// startWithStore is startDemo with the store main on an S3 server.
+func (i *incident) startWithStore(options ...clusterOption) *keySet {
+	i.t.Helper()
+	i.server = newNamespace(i.t).startStoreServer("s3")
+	i.create(i.server.copySecret(i.server.secretName()))
+	i.runPlugin("backup-keys", "backup-keys")
+	i.apply(i.storeManifest("main", protectedByKeys))
+	return i.startDemo(append(options, withStore("main"))...)
+}
+
+func (i *incident) waitForBackupAdvice(want advice.Advice) message.Message {
+	i.t.Helper()
+	return i.waitForAdviceIn(v1alpha1.KindEtcdCluster, i.name, v1alpha1.ConditionBackupHealthy, want)
+}
+
+func (i *incident) waitForBackupCure() reason.Reason {
+	i.t.Helper()
+	return i.waitForReason(v1alpha1.KindEtcdCluster, i.name, v1alpha1.ConditionBackupHealthy, reason.BackupRecent)
+}
+
+// failFirstBackup changes a key of the store's Secret, and applies a schedule. It returns the former content of the Secret.
+func (i *incident) failFirstBackup(key, value string) map[string][]byte {
+	i.t.Helper()
+	i.waitForStoreCheck("main", reason.Writable)
+	valid := i.copySecret(i.server.secretName())
+	updateObject(i.namespace, valid.Name, &corev1.Secret{}, func(s *corev1.Secret) { s.Data[key] = []byte(value) })
+	i.apply(scheduleManifest())
+	return valid.Data
+}
+
+func (i *incident) wrongCredentials() {
+	i.startWithStore()
+	valid := i.failFirstBackup(secretAccessKey, "wrong")
+	m := i.waitForBackupAdvice(advice.SetS3Credentials)
+	set, again := cure.Follow(i.t, advice.SetS3Credentials).Reached(m), cure.Follow(i.t, advice.MakeNewBackup).Reached(m)
+	i.run(set.Command("NEW_KEY_ID", string(valid[secretAccessKeyID]), "NEW_SECRET_KEY", string(valid[secretAccessKey])))
+	i.run(again.Command())
+	again.Cured(i.waitForBackupCure())
+	set.Cured(i.waitForReason(v1alpha1.KindEtcdBackupStore, "main", v1alpha1.ConditionReady, reason.Writable))
+}
+
+// movedEndpoint has a Secret with an address at which the store no longer is.
+func (i *incident) movedEndpoint() {
+	i.startWithStore()
+	valid := i.failFirstBackup("endpoint", "https://gone."+i.namespace.name+".svc")
+	set := cure.Follow(i.t, advice.SetStoreEndpoint).Reached(i.waitForBackupAdvice(advice.SetStoreEndpoint))
+	i.run(set.Command("NEW_URL", string(valid["endpoint"])))
+	set.Cured(i.waitForBackupCure())
+}
+
+// movedStore lets the schedule write to another store than the bootstrap reads, and then leaves a time in the bootstrap. After
+// the advice, a disaster must restore the newest data.
+func (i *incident) movedStore() {
+	beforeMove := i.startWithStore(withRecovery)
+	i.apply(scheduleManifest())
+	first := i.waitForBackupAfter("rare", "")
+	i.apply(i.storeManifest("new", protectedByKeys), scheduleManifest("storeName: new"))
+	moved := i.waitForBackupAfter("rare", first.name).waitForComplete()
+	assertContains(i.t, moved.Status.Location, i.server.url("new/"))
+	follow := cure.Follow(i.t, advice.RecoverFromScheduledStore).Reached(i.waitForBackupAdvice(advice.RecoverFromScheduledStore))
+	i.run(follow.Command())
+	follow.Cured(i.waitForBackupCure())
+
+	afterMove := i.writeKeys("after-move", 10)
+	i.backUp("newest")
+	at := moved.Status.CompletionTime.UTC().Add(time.Second).Format(time.RFC3339)
+	setTime := fmt.Sprintf(`{"spec": {"bootstrap": {"ifNoBackup": null, "copy": null, "restore": {"at": %q}}}}`, at)
+	i.runKubectl("patch", "etcdcluster", i.name, "--type=merge", "-p", setTime)
+	declare := cure.Follow(i.t, advice.DeclareCopy).Reached(i.waitForBackupAdvice(advice.DeclareCopy))
+	i.run(declare.Command())
+	declare.Cured(i.waitForBackupCure())
+
+	i.runKubectl("patch", "etcdcluster", i.name, "--type=merge", "-p", setTime)
+	newest := cure.Follow(i.t, advice.RecoverNewestBackup).Reached(i.waitForBackupAdvice(advice.RecoverNewestBackup))
+	i.run(newest.Command())
+	newest.Cured(i.waitForBackupCure())
+
+	corrected := i.object().Spec
+	i.writeKeys("lost", 3)
+	i.loseNamespace()
+	i.apply(i.storeManifest("main", protectedByKeys), i.storeManifest("new", protectedByKeys), scheduleManifest())
+	i.create(&v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: i.name}, Spec: corrected})
+	i.assertData(afterMove, "lost")
+	beforeMove.verify()
+	i.waitForHealthy(`would restore the newest backup in EtcdBackupStore "new"`)
+}
+
+// diverge reverts the volume of a single member, and backs it up. The archive then has the keys archived, and the backup has present.
+func (i *incident) diverge() (archived, present *keySet) {
+	i.startWithStore(withReplicas(1))
+	i.apply(scheduleManifest(archiveEverySecond))
+	i.waitForArchiveBase()
+	olderCopy := filepath.Join(i.dir, "copy")
+	start := i.stopMember(0)
+	runCommand(i.t, "cp", "-a", i.volumeDir(0), olderCopy)
+	start()
+	archived = i.writeKeys("archived", 50)
+	i.waitForSegmentWithin(longTimeout, i.revision())
+
+	start = i.stopMember(0)
+	must(i.t, wipeVolume(i.volumeDir(0)))
+	runCommand(i.t, "cp", "-a", olderCopy+"/.", i.volumeDir(0))
+	start()
+	present = i.writeKeys("present", 10)
+	i.waitForAdviceIn(v1alpha1.KindEtcdBackupSchedule, "rare", v1alpha1.ConditionArchiving, advice.RestoreArchivedHistory)
+	i.runPlugin("backup", i.name)
+	return archived, present
+}
+
+// waitForHistory checks that the cluster has only one of the histories, and that the archive continues it.
+func (i *incident) waitForHistory(kept, dropped *keySet) reason.Reason {
+	i.t.Helper()
+	i.waitForCure(kept, &keySet{i.cluster, dropped.prefix, nil})
+	i.waitForReason(v1alpha1.KindEtcdBackupSchedule, "rare", v1alpha1.ConditionArchiving, reason.Archiving)
+	return i.waitForBackupCure()
+}
+
+func (i *incident) restoreEachHistory() {
+	archived, present := i.diverge()
+	restore := cure.Follow(i.t, advice.RestoreArchivedHistory).Reached(i.waitForBackupAdvice(advice.RestoreArchivedHistory))
+	i.run(restore.Command())
+	restore.Cured(i.waitForHistory(archived, present))
+
+	m := i.waitForAdviceIn(v1alpha1.KindEtcdRestore, i.listRestores()[0].Name, v1alpha1.ConditionComplete, advice.RestoreOtherHistory)
+	other := cure.Follow(i.t, advice.RestoreOtherHistory).Reached(m)
+	i.run(other.Command())
+	other.Cured(i.waitForHistory(present, archived))
+}
+
+func (i *incident) keepPresentHistory() {
+	archived, present := i.diverge()
+	keep := cure.Follow(i.t, advice.KeepPresentHistory).Reached(i.waitForBackupAdvice(advice.KeepPresentHistory))
+	i.run(keep.Command())
+	keep.Cured(i.waitForHistory(present, archived))
+}
+
+// bootstrapEachHistory has no schedule after the disaster, so that the store stays the same for the second choice.
+func (i *incident) bootstrapEachHistory() {
+	archived, present := i.diverge()
+	recreate := func() {
+		i.loseNamespace()
+		i.apply(i.storeManifest("main", protectedByKeys))
+		i.createDemo(withReplicas(1), withStore("main"), withRecovery)
+	}
+	recreate()
+	first := cure.Follow(i.t, advice.BootstrapArchivedHistory).Reached(i.waitForFirstAdvice(advice.BootstrapArchivedHistory))
+	i.run(first.Command())
+	first.Cured(i.waitForCure(archived, &keySet{i.cluster, present.prefix, nil}))
+
+	recreate()
+	second := cure.Follow(i.t, advice.BootstrapOtherHistory).Reached(i.waitForAdvice(advice.BootstrapOtherHistory))
+	i.run(second.Command())
+	second.Cured(i.waitForCure(present, &keySet{i.cluster, archived.prefix, nil}))
+}
