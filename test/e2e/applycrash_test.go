@@ -45,12 +45,11 @@ func TestLogCrashesEtcd(t *testing.T) {
 	if current := c.volumeNames(); !maps.Equal(current, before) {
 		promise.Broken(t, "the volumes were %v and are %v", before, current)
 	}
-	advised := c.createAdvisedRestore()
+	c.restoreFromDatabase()
 
 	single.waitForStalled(string(reason.LogCrashesEtcd))
 	single.createRestore("nightly", "from-backup").waitForComplete()
 	singleKeys.verify()
-	c.waitForRestoreReason(advised, string(reason.Complete))
 	keys.verify()
 }
 

@@ -49,7 +49,7 @@ func TestBackupBadStore(t *testing.T) {
 		"gone":         c.createBackup("gone", st.name, withShortDeadline),
 	}
 	restored := ns.createCluster("restored", 1, withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "good"}))
-	restored.waitForMessage(" to the members: ")
+	restored.waitForMessage("Copying the backup")
 	st.reconfigure(withStoreDown(true))
 	for reason, b := range failingBackups {
 		switch reason {
@@ -78,7 +78,7 @@ func TestBackupBadStore(t *testing.T) {
 	}
 	restored.waitForReady()
 	restored.assertRestored(keys, revision)
-	smallCluster.waitForStalled(string(reason.RestoreFailed), "no room", "No volume was changed", "then delete Job")
+	smallCluster.waitForStalled(string(reason.RestoreFailed), "no room", "No volume was changed", "delete Job")
 	smallCluster.assertNotBootstrapped()
 	c.assertConverged(c.waitForReady())
 }

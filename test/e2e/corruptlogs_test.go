@@ -9,8 +9,8 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -18,10 +18,11 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -67,13 +68,12 @@ func TestCorruptLogs(t *testing.T) {
 		}
 		return nil
 	})
-	single.waitForStalled("QuorumLost", "Its database can be read")
-	singleRestore := single.createAdvisedRestore()
+	single.waitForStalled("QuorumLost", "The database of one-0 can be read")
+	single.restoreFromDatabase()
 	if current := c.volumeNames(); !maps.Equal(current, before) {
 		promise.Broken(t, "the volumes were %v and are %v", before, current)
 	}
-	c.waitForRestoreReason(c.createAdvisedRestore(), string(reason.Complete))
-	single.waitForRestoreReason(singleRestore, string(reason.Complete))
+	c.restoreFromDatabase()
 	singleKeys.verify()
 	load.verify()
 }
@@ -117,23 +117,11 @@ func corruptWALRecord(volumeDir, text string) error {
 	return overwriteBytes(files[0], int64(offset), 1)
 }
 
-// advisedSourcePattern matches the backup source of the EtcdRestore that a condition message recommends.
-var advisedSourcePattern = regexp.MustCompile(`backup: (\{.*\})`)
-
-// createAdvisedRestore creates the EtcdRestore that the Stalled condition recommends.
-func (c *cluster) createAdvisedRestore() *v1alpha1.EtcdRestore {
+// restoreFromDatabase runs the command that the Stalled condition has for a readable database.
+func (c *cluster) restoreFromDatabase() {
 	c.t.Helper()
-	message := meta.FindStatusCondition(c.object().Status.Conditions, v1alpha1.ConditionStalled).Message
-	match := advisedSourcePattern.FindStringSubmatch(message)
-	if match == nil {
-		c.t.Fatalf("no EtcdRestore is named: %s", message)
-	}
-	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: c.name + "-back"}}
-	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: c.name, Source: v1alpha1.RestoreSourceBackup, Backup: &v1alpha1.BackupSelector{}}
-	r.Spec.ReplacesTimeline = c.object().Status.ClusterID
-	if err := yaml.UnmarshalStrict([]byte(match[1]), r.Spec.Backup); err != nil {
-		c.t.Fatalf("%s: %v", match[1], err)
-	}
-	c.create(r)
-	return r
+	restore := cure.Follow(c.t, advice.RestoreFromDatabase).Reached(readMessage(c.object(), v1alpha1.ConditionStalled))
+	created, _, _ := strings.Cut(c.runPrinted(restore.Command()), " ")
+	c.waitForRestoreReason(&v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: path.Base(created)}}, string(reason.Complete))
+	restore.Cured(readyCondition(c.waitForReady()).Reason)
 }

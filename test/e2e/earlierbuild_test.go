@@ -130,7 +130,7 @@ func (f *earlierClusters) assertNoRestart(replaceOperator func()) {
 	before := map[*cluster]identities{f.demo: f.demo.identities(), f.dropped: f.dropped.identities()}
 	replaceOperator()
 	f.waitForSingleOperator()
-	f.demo.waitForOutdatedAgents("", "kubectl quorate restart demo")
+	f.demo.waitForOutdatedAgents("", "kubectl quorate -n "+f.namespace.name+" restart demo")
 	for c, old := range before {
 		c.forceReconcile()
 		c.assertUnchanged(old)

@@ -62,7 +62,7 @@ func TestResizeBeyondQuota(t *testing.T) {
 	c := ns.createReadyCluster("demo", 1, withSmallRequests)
 	before := c.identities()
 	c.update(withRequests("50m", "1Gi"))
-	c.waitForCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "revert the spec")
+	c.waitForCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "correct or revert it")
 	c.update(func(o *v1alpha1.EtcdCluster) { delete(o.Spec.PodTemplate.Resources.Requests, corev1.ResourceCPU) }) // only a new pod can drop a request
 	c.waitForCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "QuotaExceeded", "The rollout is on hold")
 	c.writeKeys("meanwhile", 10).verify()

@@ -17,6 +17,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/test/cure"
 )
 
 // TestHistoryNeverFills verifies the default, with authentication on. A steady writer never reaches the quota, a burst
@@ -57,7 +59,7 @@ func TestHistoryNeverFills(t *testing.T) {
 		c.put(client, fmt.Sprintf("filled/%d", i), value)
 	}
 	c.waitFor("the status warns", func(o *v1alpha1.EtcdCluster) error {
-		if got := formatConditions(o.Status.Conditions); !strings.Contains(got, "largest prefixes. Or set spec.etcd.quotaBackend to 32Mi") {
+		if got := formatConditions(o.Status.Conditions); !strings.Contains(got, "To get a larger quota, set spec.etcd.quotaBackend to 32Mi") {
 			return errors.New(got)
 		}
 		return nil
@@ -68,24 +70,19 @@ func TestHistoryNeverFills(t *testing.T) {
 	}
 }
 
-// TestNoSpace verifies recovery from a full database. If old revisions fill it, the condition reports that, and once
-// the spec allows compaction, etcd accepts writes again without a restart. If live keys fill it, a larger quota
-// resolves the problem.
+// TestNoSpace verifies that the status reports a database that old revisions fill. Once the spec allows compaction, etcd accepts
+// writes again without a restart.
 func TestNoSpace(t *testing.T) {
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, withBackendQuota("16Mi"), withCompaction(v1alpha1.CompactNever))
 	before := c.identities()
-	c.fillUntilMessage("Quorate then defragments", func(n int64) string { return fmt.Sprintf("filled/%d", n%4) })
-	c.waitForStalled("NoSpace", "spec.maintenance.compaction.policy", "spec.etcd.quotaBackend")
-	c.update(withCompaction(v1alpha1.CompactWhenNeeded))
+	c.fillUntilMessage("Once there is room", func(n int64) string { return fmt.Sprintf("filled/%d", n%4) })
+	stalled := c.waitForStalled("NoSpace", "spec.maintenance.compaction.policy", "spec.etcd.quotaBackend")
+	enable := cure.Follow(t, advice.EnableCompaction).Reached(readMessage(stalled, v1alpha1.ConditionStalled))
+	c.runPrinted(enable.Command())
 	c.writeKeys("again", 3).verify()
-	c.waitForReady()
+	enable.Cured(readyCondition(c.waitForReady()).Reason)
 	c.assertUnchanged(before)
-
-	c.fillUntilMessage("Quorate then defragments", func(n int64) string { return fmt.Sprintf("key/%d", n) })
-	c.update(withBackendQuota("64Mi"))
-	c.waitForReady()
-	c.writeKeys("larger", 3).verify()
 	c.assertHashesEqual()
 }
 

@@ -96,7 +96,7 @@ func (m *bitnamiMove) repairFencedSource() {
 	broken := m.waitForOldNamesBroken()
 	repair := cure.Follow(m.t, advice.RepairOldNames).Reached(broken)
 	m.assertFenced("the old etcd", m.login(m.portForward(oldName+"-0", clientPort), nil, m.root))
-	m.t.Log(m.runPlugin(repairCommand(m.t, broken.String())...))
+	m.runPrinted(repair.Command())
 	repair.Cured(readyCondition(m.assertRepaired()).Reason)
 }
 

@@ -102,7 +102,7 @@ func TestRestoreForeignSnapshot(t *testing.T) {
 	bad := ns.createCluster("bad", 1, withBootstrapFrom(v1alpha1.BackupSelector{StoreName: bucket, File: "by-hand/damaged.db"}))
 	good.waitForReady()
 	good.assertRestored(keys, revision)
-	bad.waitForStalled(string(reason.RestoreFailed), "No volume was changed", "then delete Job")
+	bad.waitForStalled(string(reason.RestoreFailed), "No volume was changed", "delete Job")
 	// The fix that the condition recommends is sufficient.
 	must(t, st.client().Write(callContext(t), "by-hand/damaged.db", snapshot))
 	kubectl(t, "-n", ns.name, "delete", "job", "bad-restore")

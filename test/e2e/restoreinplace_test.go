@@ -17,6 +17,8 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -182,11 +184,12 @@ func (c *cluster) testAdoptsLatestEpoch() {
 			pvc.Labels = nil
 		})
 	}
-	stalled := c.createCluster("demo", 3).waitForStalled(string(reason.VolumeMismatch), "data-4-demo-0", "labels are missing")
-	_, advice, _ := strings.Cut(meta.FindStatusCondition(stalled.Status.Conditions, v1alpha1.ConditionStalled).Message, "`kubectl ")
-	advice, _, _ = strings.Cut(advice, "`")
-	kubectl(c.t, append([]string{"-n", c.namespace.name}, strings.Fields(advice)...)...)
-	if current := c.waitForReady().Status.ClusterID; current != id {
+	stalled := c.createCluster("demo", 3).waitForStalled(string(reason.VolumeMismatch), "data-4-demo-0", "lacks Quorate's labels")
+	label := cure.Follow(c.t, advice.LabelPVCs).Reached(readMessage(stalled, v1alpha1.ConditionStalled))
+	c.runPrinted(label.Command())
+	ready := c.waitForReady()
+	label.Cured(readyCondition(ready).Reason)
+	if current := ready.Status.ClusterID; current != id {
 		promise.Broken(c.t, "cluster %s is served in the place of %s", current, id)
 	}
 }

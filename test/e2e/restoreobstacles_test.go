@@ -12,6 +12,8 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/test/cure"
 )
 
 // TestRestoreOntoOldVolumes verifies that neither the plugin nor the status reports a successful restore into a new
@@ -61,8 +63,9 @@ func TestRestoreWithForeignCertificates(t *testing.T) {
 
 	pods := c.pods()
 	r := restoreWith("back", withKey(foreignCert, "peer-ca.crt", peer["ca.crt"]))
-	r.waitForReason(reason.CertificateAuthorityLost, `If Secret "demo-peer-ca" is unchanged, delete Secret "demo-member-tls"`)
-	c.waitForStalled(string(reason.CertificateAuthorityLost))
+	r.waitForReason(reason.CertificateAuthorityLost, "delete Secret demo-member-tls")
+	stalled := c.waitForStalled(string(reason.CertificateAuthorityLost))
+	reissue := cure.Follow(t, advice.ReissueSecrets).Reached(readMessage(stalled, v1alpha1.ConditionStalled))
 	out, _ := ns.pluginCommand(longContext(t), "restart", "demo").CombinedOutput()
 	assertContains(t, string(out), string(reason.CertificateAuthorityLost), "The request stays")
 	kubectl(t, "-n", ns.name, "annotate", "etcdbackup", "first", v1alpha1.AnnotationDeleteData+"=true")
@@ -71,9 +74,9 @@ func TestRestoreWithForeignCertificates(t *testing.T) {
 		t.Error("a member was restarted")
 	}
 
-	kubectl(t, "-n", ns.name, "delete", "secret", "demo-member-tls")
+	ns.runPrinted(reissue.Command())
 	r.waitForComplete()
-	c.waitForReady()
+	reissue.Cured(readyCondition(c.waitForReady()).Reason)
 	keys.verifyWith(c.client())
 	ns.waitForDeletion(&v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: ns.name, Name: "first"}})
 }

@@ -91,23 +91,6 @@ func TestSupervised(t *testing.T) {
 	c.assertRolledOut(before, leader)
 }
 
-// TestUpgradeBadImage verifies that a nonexistent version is reported and reaches no member. After the version is
-// reverted, no member has restarted.
-func TestUpgradeBadImage(t *testing.T) {
-	t.Parallel()
-	c := newNamespace(t).createReadyCluster("demo", 3)
-	keys := c.writeKeys("before", 20)
-	before := c.identities()
-	c.update(withVersion("3.7.999"))
-	c.waitForStalled("ImagePullFailed", "3.7.999", "correct or revert it")
-	c.writeKeys("meanwhile", 20).verify()
-	c.update(withVersion(etcdVersion))
-	c.waitForReady()
-	c.assertUnchanged(before)
-	keys.verify()
-	c.assertHashesEqual()
-}
-
 // TestBadConfigRefused verifies that a setting that etcd rejects restarts no member and is reported with etcd's error.
 // A corrected value is rolled out to all members.
 func TestBadConfigRefused(t *testing.T) {

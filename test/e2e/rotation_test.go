@@ -33,7 +33,7 @@ func TestCARotation(t *testing.T) {
 	l.startPhase("old and new trusted")
 	kubectl(t, "-n", ns.name, "annotate", "etcd/demo", v1alpha1.AnnotationRotateCA+"=once")
 
-	c.waitForCondition(v1alpha1.ConditionCertificatesValid, "True", "RotatingCertificateAuthorities", "load ca.crt")
+	c.waitForCondition(v1alpha1.ConditionCertificatesValid, "True", "RotatingCertificateAuthorities", "has the new CAs beside the old ones")
 	c.waitForAllRestarted(before)
 	afterFirstRestart := c.identities()
 	if current := c.signingCAs(); !slices.Equal(current, oldCAs) {
@@ -42,7 +42,7 @@ func TestCARotation(t *testing.T) {
 	l.reloadCertificates("new ones sign")
 	// The first stage has already lasted 30s. For the next stage, 30s is long enough for the test to observe it.
 	c.update(withCAGrace("30s"))
-	c.waitForCondition(v1alpha1.ConditionCertificatesValid, "True", "", "load the certificate")
+	c.waitForCondition(v1alpha1.ConditionCertificatesValid, "True", "", "have a certificate of the new CA")
 	c.update(withCAGrace("1h"))
 	l.reloadCertificates("new ones alone")
 	c.waitForReady()

@@ -47,7 +47,7 @@ func TestStuckMember(t *testing.T) {
 		}
 		return nil
 	})
-	c.waitForStalled("MemberStuck", "kubectl delete pod "+stuck)
+	c.waitForStalled("MemberStuck", "delete pod "+stuck)
 	eventually(t, shortTimeout, "the budget refuses to evict a healthy member", func(ctx context.Context) error {
 		eviction := &policyv1.Eviction{
 			ObjectMeta:    metav1.ObjectMeta{Namespace: c.namespace.name, Name: healthy[0]},

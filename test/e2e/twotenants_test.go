@@ -37,7 +37,7 @@ func TestTwoTenantsOneIssuer(t *testing.T) {
 			withCAGrace("1h")(o)
 			o.Spec.TLS.IssuerRef = &issuerRef
 		})
-		c.waitForCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionTrue, "", "clients must load ca.crt")
+		c.waitForCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionTrue, "", "has its CA beside the old one")
 		l.reloadCertificates("the " + issuerRef.Kind + " is trusted too")
 		if c.servedSerial() != oldSerial {
 			t.Errorf("members show the %s's certificate before the grace period has passed", issuerRef.Kind)

@@ -55,7 +55,7 @@ func TestUserGate(t *testing.T) {
 			}
 			keys := c.writeKeys("/a/kept", 3)
 			tc.fork(c)
-			c.waitForStalled(string(reason.TooManyUsers), "serves no clients", "remove spec.auth")
+			c.waitForStalled(string(reason.TooManyUsers), "serves no clients", "set spec.auth to null")
 			app.assertGated(0)
 			c.stopMember(0)()
 			app.assertGated(0)

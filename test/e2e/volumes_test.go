@@ -58,7 +58,7 @@ func TestVolumeGrows(t *testing.T) {
 	l.startPhase("cannot grow")
 	before = c.identities()
 	c.update(withStorageSize("3Gi"))
-	c.waitForStalled("VolumeNotExpandable", fixedClass, "spec.storage.size back to 2Gi")
+	c.waitForStalled("VolumeNotExpandable", fixedClass, "To keep the size that the volumes have, set spec.storage.size to 2Gi")
 	c.update(withStorageSize("2Gi"))
 	c.waitForReady()
 	c.waitForVolumeSize(2 << 30)

@@ -3,13 +3,15 @@
 package e2e
 
 import (
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"testing"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -31,12 +33,13 @@ func TestWrongVolume(t *testing.T) {
 	c.namespace.createLocalPVC(dir, template)
 	pvcUID := c.pvcs()[c.pvcName(1)].UID
 	c.scaleTo(3)
-	c.waitForStalled(string(reason.MemberCannotStart), "This volume is a copy", fmt.Sprintf("Delete PVC %q", c.pvcName(1)))
+	stalled := c.waitForStalled(string(reason.MemberCannotStart), "This volume is a copy")
+	discard := cure.Follow(t, advice.DiscardVolume).Reached(readMessage(stalled, v1alpha1.ConditionStalled))
 	if current := c.pvcs()[c.pvcName(1)]; current.UID != pvcUID || current.DeletionTimestamp != nil {
 		promise.Broken(t, "PVC %s was deleted: %+v", c.pvcName(1), current.ObjectMeta)
 	}
-	kubectl(t, "-n", c.namespace.name, "delete", "pvc", c.pvcName(1), "--wait=false")
-	c.waitForReady()
+	c.runPrinted(discard.Command())
+	discard.Cured(readyCondition(c.waitForReady()).Reason)
 	if _, err := os.Stat(filepath.Join(dir, "data", "member", "snap", "db")); err != nil {
 		promise.Broken(t, "the data of the other's volume: %v", err)
 	}

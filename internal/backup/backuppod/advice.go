@@ -131,7 +131,7 @@ func (a Advisor) Fill(entry advice.Advice) advice.Advice {
 	if a.ReadSecret != nil && (entry == advice.SetS3Credentials || entry == advice.SetAzureCredentials || entry == advice.SetStoreEndpoint) {
 		secret = cmp.Or(a.ReadSecret(SecretName(a.Job)), secret)
 	}
-	var end, backup string
+	end, backup := "TIME", "BACKUP" // An empty value would leave its field out.
 	if a.Histories != nil {
 		end, backup = backupformat.FormatMoment(a.Histories.Time), a.Histories.OtherHistory
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -19,7 +20,7 @@ import (
 
 // observePVCs stores the state of each member's PVC in res.Observation.Members.
 func (o *Observer) observePVCs(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
-	expandableByClass := map[string]bool{}
+	expandableByClass, lacksRoom := map[string]bool{}, slices.ContainsFunc(res.Observation.Members, mayNeedLargerVolume)
 	for i := range res.Observation.Members {
 		m := &res.Observation.Members[i]
 		pvc := res.PVCs[m.Name]
@@ -30,7 +31,7 @@ func (o *Observer) observePVCs(ctx context.Context, c *v1alpha1.EtcdCluster, res
 		if sts := res.ownedStatefulSet(c); sts != nil {
 			summary.PredatesStatefulSet = pvc.CreationTimestamp.Before(&sts.CreationTimestamp)
 		}
-		if summary.SizeBytes < res.Desired.StorageSize {
+		if summary.SizeBytes < res.Desired.StorageSize || lacksRoom { // StorageClasses are not cached.
 			if _, known := expandableByClass[summary.StorageClass]; !known {
 				expandable, err := o.isClassExpandable(ctx, summary.StorageClass)
 				if err != nil {
@@ -46,6 +47,15 @@ func (o *Observer) observePVCs(ctx context.Context, c *v1alpha1.EtcdCluster, res
 		m.PVC = summary
 	}
 	return nil
+}
+
+// mayNeedLargerVolume reports whether the planner may advise a larger volume, for which it must know whether volumes can be expanded.
+func mayNeedLargerVolume(m state.Member) bool {
+	if m.Agent == nil {
+		return false
+	}
+	status := m.Agent.Etcd
+	return m.RefusesToStart() || m.Agent.Volume.ForkShortfall > 0 || status != nil && (status.VolumeNearlyFull || state.IsNearlyFull(status.DBSize, status.Quota))
 }
 
 func summarizePVC(c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim, m *state.Member) *state.PVC {

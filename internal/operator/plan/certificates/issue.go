@@ -27,7 +27,7 @@ func IssueCertificates(c *state.Cluster) *decision.Decision {
 		certs := c.Certificates
 		switch beingReplaced := certs.Rotation.InProgress() && !certs.OperatorLockedOut && !certs.MemberCertsLost; {
 		case beingReplaced, c.Etcd.QuorumReadOK:
-		case c.Hibernated && c.StatefulSetReplicas > 0 && !c.IsHibernationDelayed():
+		case c.Hibernated && (c.StatefulSetReplicas > 0 || len(c.MembersWithPods()) > 0) && !c.IsHibernationDelayed():
 			return nil // Let the hibernation stop the pods first.
 		case certs.OperatorLockedOut:
 			return reportOperatorLockedOut(c)

@@ -44,11 +44,15 @@ func ImageVersionNote(c *state.Cluster, d decision.Decision) (n decision.Note) {
 		return n
 	}
 	next, supported := nextSupportedVersion(c)
-	if published, _ := etcd.DefaultRelease(next.Line()); supported && !next.Published() {
+	published, _ := etcd.DefaultRelease(next.Line())
+	if supported && !next.Published() {
 		n.Message = n.Note(fmt.Sprintf("This release of Quorate publishes no image for etcd %s, only for %s",
 			next, list.Join(list.Map(etcd.PublishedReleases(), etcd.Version.String)))).Advise(advice.ChangeVersion.With("version", published))
 	}
 	if current, known := templateVersion(c); known && current != next && c.WasFormed() {
+		if published == current {
+			n.Advice = nil // It has the same command.
+		}
 		n.Message = n.Advise(keepVersionAdvice(c))
 	}
 	n.IsBestAdvice = supported && !next.Published()

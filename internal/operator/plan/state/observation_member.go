@@ -131,7 +131,7 @@ type PVC struct {
 	LocalNode string
 	// SizeBytes is the storage request.
 	SizeBytes int64
-	// Expandable is true if the StorageClass allows volume expansion.
+	// Expandable is true if the StorageClass allows volume expansion. It is observed only if the PVC is too small, or a member lacks room.
 	Expandable bool
 	// PendingExpansion describes the incomplete part of a volume expansion. It is empty if there is none.
 	PendingExpansion string

@@ -40,8 +40,9 @@ func TestPrintedCommandsCure(t *testing.T) {
 		"quorum":        {"volumes": (*incident).lostVolumes},
 		"image":         {"version": (*incident).missingImage},
 		"credentials":   {"s3": (*incident).wrongCredentials},
-		"moved":         {"store": (*incident).movedStore, "endpoint": (*incident).movedEndpoint},
+		"moved":         {"copy": (*incident).declareCopy, "store": (*incident).movedStore, "endpoint": (*incident).movedEndpoint},
 		"diverged":      {"archived": (*incident).restoreEachHistory, "present": (*incident).keepPresentHistory, "gone": (*incident).bootstrapEachHistory},
+		"restore":       {"class": (*incident).restoreWithoutClass, "backup": (*incident).restoreWithoutBackup},
 		"ca":            {"alone": (*incident).lostCA, "all": (*incident).lostSecrets},
 	} {
 		t.Run(fault, func(t *testing.T) {
@@ -78,9 +79,7 @@ func (all incidents) run(t *testing.T, begin func(*testing.T)) {
 	for name, play := range all {
 		t.Run(name, func(t *testing.T) {
 			begin(t)
-			ns := newNamespace(t)
-			i := &incident{site: &site{cluster: &cluster{ns, "demo"}}, readme: ns.loadDocPage("README.md"), dir: t.TempDir(), offered: map[string]string{}}
-			i.readme.runIn(i.dir, "kubectl config set-context --current --namespace=default") // A command must name its namespace.
+			i := &incident{site: &site{cluster: &cluster{newNamespace(t), "demo"}}, dir: t.TempDir(), offered: map[string]string{}}
 			play(i)
 			mu.Lock()
 			defer mu.Unlock()
@@ -94,8 +93,7 @@ func (all incidents) run(t *testing.T, begin func(*testing.T)) {
 // incident is an emergency whose commands come from the status.
 type incident struct {
 	*site
-	readme *docPage
-	dir    string
+	dir string
 	// latest is the last message that was read. offered has the message of each advice with a changing command, by its name.
 	latest  message.Message
 	offered map[string]string
@@ -106,7 +104,7 @@ type incident struct {
 // createDemo creates the README's cluster, and does not wait for it.
 func (i *incident) createDemo(options ...clusterOption) {
 	i.t.Helper()
-	o := fromYAML[v1alpha1.EtcdCluster](i.t, "%s", i.readme.findBlock("kind: EtcdCluster"))
+	o := fromYAML[v1alpha1.EtcdCluster](i.t, "%s", i.loadDocPage("README.md").findBlock("kind: EtcdCluster"))
 	for _, option := range options {
 		option(o)
 	}
@@ -122,7 +120,7 @@ func (i *incident) startDemo(options ...clusterOption) *keySet {
 }
 
 // readOnlyPattern matches the commands that only show something.
-var readOnlyPattern = regexp.MustCompile(`^kubectl (quorate )?-n \S+ (describe|events|get|logs|backups|status|usage) [^&|]*$`)
+var readOnlyPattern = regexp.MustCompile(`^kubectl (quorate )?-n \S+ (describe|events|get|logs|backups|status) [^&|]*$`)
 
 // readStatus returns the message and the reason of an object's condition, and logs each new message.
 func (i *incident) readStatus(kind, name, conditionType string) (message.Message, string) {
@@ -162,9 +160,11 @@ func (i *incident) waitForAdviceIn(kind, name, conditionType string, want advice
 		return errors.New(i.latest.String())
 	})
 	for _, a := range i.latest.Advice {
-		if readOnlyPattern.MatchString(a.Command) {
-			i.readme.runIn(i.dir, a.Command+" "+mayNeedAction)
-		} else if a.Command != "" {
+		switch {
+		case a.Command == "", a.Name == advice.ShowUsage.Name: // It reads a large database slowly, to spare the cluster.
+		case readOnlyPattern.MatchString(a.Command):
+			i.runPrinted(a.Command + " >/dev/null " + mayNeedAction)
+		default:
 			i.offered[a.Name] = i.latest.String()
 		}
 	}
@@ -190,19 +190,26 @@ func (i *incident) waitForFirstAdvice(want advice.Advice, provoke ...func()) mes
 // ruleOut excuses advice whose text begins with a condition that this fault does not meet.
 func (i *incident) ruleOut(a advice.Advice) { i.covered = append(i.covered, a.Name) }
 
-// run runs a command of the latest message on a terminal, and confirms each question.
+// run runs a command of the latest message.
 func (i *incident) run(command string) {
 	i.t.Helper()
 	for _, a := range i.latest.Advice {
 		pattern := regexp.MustCompile(`\b[A-Z][A-Z_]+\b`).ReplaceAllString(regexp.QuoteMeta(a.Command), ".+")
-		if regexp.MustCompile("^" + pattern + "$").MatchString(command) {
+		if a.Command != "" && regexp.MustCompile(pattern+"$").MatchString(command) {
 			i.covered = append(i.covered, a.Name)
 		}
 	}
-	terminal, userEnd := pty.Open(i.t)
+	i.runPrinted(command)
+}
+
+// runPrinted runs a command of a status on a terminal, and confirms its question. The shell has another default namespace.
+func (ns *namespace) runPrinted(command string) string {
+	ns.t.Helper()
+	terminal, userEnd := pty.Open(ns.t)
 	_, err := io.WriteString(userEnd, "y\n")
-	must(i.t, err)
-	i.readme.runIn(i.dir, fmt.Sprintf("exec <%s\n%s", terminal.Name(), command))
+	must(ns.t, err)
+	shell := (&namespace{ns.t, metav1.NamespaceDefault}).loadDocPage("README.md")
+	return shell.runIn(ns.t.TempDir(), fmt.Sprintf("exec <%s\n%s", terminal.Name(), command))
 }
 
 // waitForReason waits until a condition has a reason, and returns that.
@@ -228,13 +235,13 @@ func (i *incident) waitForCure(kept ...*keySet) reason.Reason {
 	return reason.Steady
 }
 
-// fill returns a function that writes some more live keys. It ignores errors, because the writes are meant to cause a fault.
-func (i *incident) fill(keyBytes, valueBytes, limit int) func() {
+// fill returns a function that writes some more live keys, up to a total size. It ignores errors, because the writes are meant to cause a fault.
+func (i *incident) fill(mebibytes int) func() {
 	client, n := i.client(), 0
 	return func() {
-		for end := min(n+16, limit); n < end; n++ {
+		for end := min(n+16, mebibytes); n < end; n++ {
 			ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
-			_, err := client.Put(ctx, fmt.Sprintf("filled/%d/%s", n, strings.Repeat("k", keyBytes)), strings.Repeat("v", valueBytes))
+			_, err := client.Put(ctx, fmt.Sprint("filled/", n), strings.Repeat("v", 1<<20))
 			if cancel(); err != nil {
 				return
 			}

@@ -3,9 +3,11 @@
 package e2e
 
 import (
+	"fmt"
 	"math"
 	"os"
 	"path/filepath"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	kresource "k8s.io/apimachinery/pkg/api/resource"
@@ -22,7 +24,7 @@ import (
 // fillUntilFull writes live keys until etcd refuses them, and returns the message that has the advice first.
 func (i *incident) fillUntilFull(want advice.Advice) message.Message {
 	i.t.Helper()
-	fill := i.fill(0, 1<<20, math.MaxInt)
+	fill := i.fill(math.MaxInt)
 	i.waitFor("is full", func(o *v1alpha1.EtcdCluster) error {
 		fill()
 		return checkCondition(o, o.Generation, v1alpha1.ConditionStalled, metav1.ConditionTrue, string(reason.NoSpace))
@@ -57,11 +59,11 @@ func (i *incident) fullDatabaseOnFixedVolumes() {
 func (i *incident) nearlyFullDatabase() {
 	const mebibytes = 190 // The default quota is 256 MiB.
 	keys := i.startDemo()
-	deletion := cure.Follow(i.t, advice.DeleteKeys).Reached(i.waitForAdvice(advice.DeleteKeys, i.fill(0, 1<<20, mebibytes)))
+	deletion := cure.Follow(i.t, advice.DeleteKeys).Reached(i.waitForAdvice(advice.DeleteKeys, i.fill(mebibytes)))
 	i.run(deletion.Command("PREFIX", "filled/"))
 	deletion.Cured(i.waitForCure(keys))
 
-	raise := cure.Follow(i.t, advice.RaiseQuota).Reached(i.waitForFirstAdvice(advice.RaiseQuota, i.fill(0, 1<<20, mebibytes)))
+	raise := cure.Follow(i.t, advice.RaiseQuota).Reached(i.waitForFirstAdvice(advice.RaiseQuota, i.fill(mebibytes)))
 	i.run(raise.Command())
 	raise.Cured(i.waitForCure(keys))
 }
@@ -81,12 +83,19 @@ func (i *incident) fullVolume() {
 	expand.Cured(i.waitForCure(keys))
 }
 
-// outOfMemory writes long keys, because etcd's index keeps them in memory after a restart too.
+// outOfMemory wakes the members with a limit that is too low for their index, which has all keys. Under a limit that is reached
+// slowly, the kernel would page for minutes before it kills a member.
 func (i *incident) outOfMemory() {
-	keys := i.startDemo(func(o *v1alpha1.EtcdCluster) {
-		o.Spec.PodTemplate.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: kresource.MustParse("128Mi")}
+	keys, client := i.startDemo(), i.client()
+	for n := range 96 {
+		i.put(client, fmt.Sprint(n, strings.Repeat("k", 1<<20)), "")
+	}
+	i.update(withHibernated(true))
+	i.waitForHibernated()
+	i.update(withHibernated(false), func(o *v1alpha1.EtcdCluster) {
+		o.Spec.PodTemplate.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: kresource.MustParse("64Mi")}
 	})
-	raise := cure.Follow(i.t, advice.RaiseMemberMemory).Reached(i.waitForFirstAdvice(advice.RaiseMemberMemory, i.fill(128<<10, 0, 1200)))
+	raise := cure.Follow(i.t, advice.RaiseMemberMemory).Reached(i.waitForFirstAdvice(advice.RaiseMemberMemory))
 	i.run(raise.Command())
 	raise.Cured(i.waitForCure(keys))
 }
@@ -130,7 +139,7 @@ func (i *incident) lostVolumes() {
 	restore.Cured(i.waitForCure(keys))
 }
 
-// missingImage asks for a version that has no image, at the creation and later. The second time, no member may restart.
+// missingImage asks for a version that has no image, at the creation and later. Then no member may restart.
 func (i *incident) missingImage() {
 	const unpublished = "3.7.999"
 	i.ruleOut(advice.SetImagePullSecret)
@@ -145,6 +154,11 @@ func (i *incident) missingImage() {
 	meanwhile := i.writeKeys("meanwhile", 10)
 	i.run(keep.Command())
 	keep.Cured(i.waitForCure(keys, meanwhile))
+
+	i.update(withVersion(unpublished))
+	revert := cure.Follow(i.t, advice.RevertSpecChange).Reached(i.waitForAdvice(advice.RevertSpecChange))
+	i.run(fmt.Sprintf("export KUBE_EDITOR='sed -i /^..version:/s/%s/%s/'; %s", unpublished, etcdVersion, revert.Command()))
+	revert.Cured(i.waitForCure(keys))
 	i.assertUnchanged(before)
 }
 

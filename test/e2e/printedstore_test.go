@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"fmt"
+	"path"
 	"path/filepath"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/message"
+	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/test/cure"
 )
 
@@ -71,9 +73,12 @@ func (i *incident) wrongCredentials() {
 func (i *incident) movedEndpoint() {
 	i.startWithStore()
 	valid := i.failFirstBackup("endpoint", "https://gone."+i.namespace.name+".svc")
-	set := cure.Follow(i.t, advice.SetStoreEndpoint).Reached(i.waitForBackupAdvice(advice.SetStoreEndpoint))
+	m := i.waitForBackupAdvice(advice.SetStoreEndpoint)
+	set, again := cure.Follow(i.t, advice.SetStoreEndpoint).Reached(m), cure.Follow(i.t, advice.MakeNewBackup).Reached(m)
 	i.run(set.Command("NEW_URL", string(valid["endpoint"])))
+	i.run(again.Command())
 	set.Cured(i.waitForBackupCure())
+	again.Cured(i.waitForBackupCure())
 }
 
 // movedStore lets the schedule write to another store than the bootstrap reads, and then leaves a time in the bootstrap. After
@@ -91,14 +96,7 @@ func (i *incident) movedStore() {
 
 	afterMove := i.writeKeys("after-move", 10)
 	i.backUp("newest")
-	at := moved.Status.CompletionTime.UTC().Add(time.Second).Format(time.RFC3339)
-	setTime := fmt.Sprintf(`{"spec": {"bootstrap": {"ifNoBackup": null, "copy": null, "restore": {"at": %q}}}}`, at)
-	i.runKubectl("patch", "etcdcluster", i.name, "--type=merge", "-p", setTime)
-	declare := cure.Follow(i.t, advice.DeclareCopy).Reached(i.waitForBackupAdvice(advice.DeclareCopy))
-	i.run(declare.Command())
-	declare.Cured(i.waitForBackupCure())
-
-	i.runKubectl("patch", "etcdcluster", i.name, "--type=merge", "-p", setTime)
+	i.leaveTimeInBootstrap(moved)
 	newest := cure.Follow(i.t, advice.RecoverNewestBackup).Reached(i.waitForBackupAdvice(advice.RecoverNewestBackup))
 	i.run(newest.Command())
 	newest.Cured(i.waitForBackupCure())
@@ -111,6 +109,29 @@ func (i *incident) movedStore() {
 	i.assertData(afterMove, "lost")
 	beforeMove.verify()
 	i.waitForHealthy(`would restore the newest backup in EtcdBackupStore "new"`)
+}
+
+// leaveTimeInBootstrap lets the bootstrap select an older backup.
+func (i *incident) leaveTimeInBootstrap(older *v1alpha1.EtcdBackup) {
+	at := older.Status.CompletionTime.UTC().Add(time.Second).Format(time.RFC3339)
+	i.runKubectl("patch", "etcdcluster", i.name, "--type=merge", "-p", fmt.Sprintf(`{"spec": {"bootstrap": {"ifNoBackup": null, "restore": {"at": %q}}}}`, at))
+}
+
+// declareCopy takes the other way out of such a bootstrap. A copy needs its own store, which the next message says.
+func (i *incident) declareCopy() {
+	i.startWithStore(withReplicas(1), withRecovery)
+	i.apply(scheduleManifest())
+	first := i.waitForBackupAfter("rare", "").waitForComplete()
+	i.writeKeys("later", 3)
+	i.backUp("newest")
+	i.leaveTimeInBootstrap(first)
+	declare := cure.Follow(i.t, advice.DeclareCopy).Reached(i.waitForBackupAdvice(advice.DeclareCopy))
+	i.run(declare.Command())
+	name := cure.Follow(i.t, advice.NameStore).Reached(i.waitForBackupAdvice(advice.NameStore))
+	i.apply(i.storeManifest("own", protectedByKeys))
+	i.run(name.Command("STORE", "own"))
+	name.Cured(i.waitForBackupCure())
+	declare.Cured(i.waitForBackupCure())
 }
 
 // diverge reverts the volume of a single member, and backs it up. The archive then has the keys archived, and the backup has present.
@@ -179,4 +200,37 @@ func (i *incident) bootstrapEachHistory() {
 	second := cure.Follow(i.t, advice.BootstrapOtherHistory).Reached(i.waitForAdvice(advice.BootstrapOtherHistory))
 	i.run(second.Command())
 	second.Cured(i.waitForCure(present, &keySet{i.cluster, archived.prefix, nil}))
+}
+
+// startStuckRestore restores the backup good, whose new volume has a StorageClass that no longer exists.
+func (i *incident) startStuckRestore() (keys *keySet, saved *v1alpha1.EtcdBackup, m message.Message) {
+	class := i.createStorageClass("retired", false)
+	keys, saved = i.startWithStore(withReplicas(1), withStorageClass(class)), i.backUp("good")
+	kubectl(i.t, "delete", "storageclass", class)
+	i.createRestore("good", "stuck")
+	return keys, saved, i.waitForAdviceIn(v1alpha1.KindEtcdRestore, "stuck", v1alpha1.ConditionComplete, advice.RestoreWithOtherClass)
+}
+
+func (i *incident) restoreWithoutClass() {
+	keys, _, m := i.startStuckRestore()
+	other := cure.Follow(i.t, advice.RestoreWithOtherClass).Reached(m)
+	i.run(other.Command())
+	i.createRestore("good", "again").waitForComplete()
+	other.Cured(i.waitForCure(keys))
+}
+
+// restoreWithoutBackup loses the EtcdBackup during its restore.
+func (i *incident) restoreWithoutBackup() {
+	keys, saved, _ := i.startStuckRestore()
+	i.remove(saved.DeepCopy())
+	i.createStorageClass("retired", false)
+	m := i.waitForAdviceIn(v1alpha1.KindEtcdRestore, "stuck", v1alpha1.ConditionComplete, advice.RollBackRestore)
+	byName := cure.Follow(i.t, advice.RestoreByStoredName).Reached(m)
+	rollBack := cure.Follow(i.t, advice.RollBackRestore).Reached(m)
+	i.run(rollBack.Command())
+	rollBack.Cured(i.waitForCure(keys))
+	i.createRestore("", "again", func(r *v1alpha1.EtcdRestore) {
+		r.Spec.Backup = &v1alpha1.BackupSelector{StoredName: path.Base(resource.BackupName(saved))}
+	}).waitForComplete()
+	byName.Cured(i.waitForCure(keys))
 }
