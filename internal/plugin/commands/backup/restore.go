@@ -49,7 +49,8 @@ func NewRestoreCommand(sess *session.Session) *cobra.Command {
 volumes are kept for a week. With --into, a new cluster is created and this one is not changed.
 
 With an archive, --at and --revision restore exactly that moment, and the default is the archive's end. Without one,
---at selects the newest backup until then, and --store alone the newest of all. A backup needs no EtcdBackup.
+--at selects the newest backup until then, and the default is the newest in --store or spec.storeName. A backup needs
+no EtcdBackup.
 
 With --survivor, the data comes from the most up-to-date member instead of a backup. This is the last resort when
 quorum is permanently lost.`,
@@ -152,7 +153,9 @@ func (o *restoreOptions) resolve(ctx context.Context, sess *session.Session, c *
 			return err
 		}
 		if inv.ArchiveStore(c.Name) == "" {
-			return missingBackupFlagError(ctx, sess, c)
+			if o.request.Store = c.Spec.StoreName; o.request.Store == "" {
+				return missingBackupFlagError(ctx, sess, c)
+			}
 		}
 	}
 	jobs := &storejob.Jobs{Session: sess, Image: o.image}
