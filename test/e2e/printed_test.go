@@ -195,7 +195,7 @@ func (i *incident) run(command string) {
 	i.t.Helper()
 	for _, a := range i.latest.Advice {
 		pattern := regexp.MustCompile(`\b[A-Z][A-Z_]+\b`).ReplaceAllString(regexp.QuoteMeta(a.Command), ".+")
-		if a.Command != "" && regexp.MustCompile(pattern+"$").MatchString(command) {
+		if a.Command != "" && regexp.MustCompile(pattern).MatchString(command) {
 			i.covered = append(i.covered, a.Name)
 		}
 	}

@@ -3,6 +3,8 @@
 package e2e
 
 import (
+	"context"
+	"errors"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -58,7 +60,7 @@ func (i *incident) lostNode() {
 	removeTaint := i.removeTaintOnCleanup(v.node, corev1.TaintNodeOutOfService)
 	i.waitForFirstAdvice(advice.BringNodeBack)
 	replace := cure.Follow(i.t, advice.ReplaceLostMember).Reached(i.waitForAdvice(advice.ReplaceLostMember))
-	i.run(replace.Command())
+	i.run(replace.Command() + " " + mayNeedAction) // The new member needs a node.
 	mark := cure.Follow(i.t, advice.MarkNodeOutOfService).Reached(i.waitForAdvice(advice.MarkNodeOutOfService))
 	i.run(mark.Command())
 	share := cure.Follow(i.t, advice.ShareNodes).Reached(i.waitForFirstAdvice(advice.ShareNodes))
@@ -83,6 +85,23 @@ func (i *incident) lostNodes() {
 		i.removeTaintOnCleanup(node, corev1.TaintNodeOutOfService)
 	}
 	recovery := cure.Follow(i.t, advice.RecoverWithoutMembers).Reached(i.waitForAdvice(advice.RecoverWithoutMembers))
-	i.run(recovery.Command())
-	recovery.Cured(i.waitForCure(keys))
+	i.run(recovery.Command() + " " + mayNeedAction) // The recovery waits until the lost members have certainly stopped.
+	var marks []*cure.Cure
+	for previous := ""; len(marks) < len(lost); { // The message names one node at a time.
+		mark := cure.Follow(i.t, advice.MarkNodeOutOfService)
+		eventually(i.t, longTimeout, "the next node is named", func(context.Context) error {
+			if mark.Reached(i.waitForAdvice(advice.MarkNodeOutOfService)).Command() == previous {
+				return errors.New(previous)
+			}
+			return nil
+		})
+		previous, marks = mark.Command(), append(marks, mark)
+		i.run(mark.Command())
+	}
+	share := cure.Follow(i.t, advice.ShareNodes).Reached(i.waitForFirstAdvice(advice.ShareNodes))
+	i.run(share.Command())
+	cured := i.waitForCure(keys)
+	for _, c := range append(marks, recovery, share) {
+		c.Cured(cured)
+	}
 }

@@ -14,6 +14,9 @@ var (
 		"An unfinished backup also needs the former name, {store}")
 	NameStore = define("NameStore", "Create a suitable EtcdBackupStore, and set {fields} in the EtcdCluster. "+
 		"That has no effect on a schedule or a backup with its own spec.storeName", patchCluster(`spec.storeName="{store}"`))
+	GiveCopyOwnStore = define("GiveCopyOwnStore", "Create another EtcdBackupStore, and set {fields} in the EtcdCluster. "+
+		"That has no effect on a schedule or a backup with its own spec.storeName",
+		patchCluster(`spec.storeName="{store}"`, `spec.bootstrap.restore.storeName="{original}"`)) // The bootstrap would follow spec.storeName.
 	AllowStoreWrites = define("AllowStoreWrites", "If this namespace may write to that store, set {fields}",
 		patch("etcdbackupstore."+group+" {store}", `spec.readOnly=false`))
 	CreateStorePVC    = define("CreateStorePVC", "Create PVC {pvc}")

@@ -69,7 +69,7 @@ func (o *Observer) CheckWritable(ctx context.Context, store *v1alpha1.EtcdBackup
 		return nil, err
 	}
 	return newStoreProblem(reason.StoreReadOnly, fmt.Sprintf("EtcdCluster %q is a copy, and needs a store with another URL than EtcdBackupStore %q, "+
-		"which has the backups of its original under the same name", c.Name, store.Name), advice.NameStore), nil
+		"which has the backups of its original under the same name", c.Name, store.Name), advice.GiveCopyOwnStore.With("original", original.Name)), nil
 }
 
 // CheckStoreInputs checks the objects that a Job needs to use a store: its PVC, its Secrets and the ServiceAccount in job, which

@@ -102,10 +102,13 @@ func ReportNoSpace(c *state.Cluster) *decision.Decision {
 		}
 	}
 	absent := c.VotersOutOfQuorumExcept(0)
-	return decision.Blocked(reason.NoSpace, fmt.Sprintf(
+	d := decision.Blocked(reason.NoSpace, fmt.Sprintf(
 		"etcd refuses writes, because the database of %s has reached its quota. Reads and deletions still work", c.JoinNamesByID(full)),
-		state.AdviceFor(state.Replicas(absent)...)...).Note(state.JoinCauses(sizes)).Note(failures...).Note(c.ExplainOutOfQuorum(absent)).
-		Join(adviseMoreRoom(c, usage)).Note("Once there is room, Quorate lets etcd accept writes again")
+		state.AdviceFor(state.Replicas(absent)...)...).Note(state.JoinCauses(sizes)).Note(failures...).Note(c.ExplainOutOfQuorum(absent))
+	if len(absent) == 0 || len(votersNearQuota(c)) > 0 { // Otherwise only the absent voters are missing, as at the end of a rollout of a larger quota.
+		d.Join(adviseMoreRoom(c, usage))
+	}
+	return d.Note("Once there is room, Quorate lets etcd accept writes again")
 }
 
 // RefusedWritesNote warns of a full database that another problem hides or prolongs.
