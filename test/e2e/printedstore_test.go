@@ -147,11 +147,13 @@ func (i *incident) diverge() (archived, present *keySet) {
 	i.waitForSegmentWithin(longTimeout, i.revision())
 
 	start = i.stopMember(0)
+	stopTime := time.Now()
 	must(i.t, wipeVolume(i.volumeDir(0)))
 	runCommand(i.t, "cp", "-a", olderCopy+"/.", i.volumeDir(0))
 	start()
 	present = i.writeKeys("present", 10)
 	i.waitForAdviceIn(v1alpha1.KindEtcdBackupSchedule, "rare", v1alpha1.ConditionArchiving, advice.RestoreArchivedHistory)
+	time.Sleep(time.Until(stopTime.Add(11 * time.Second))) // Up to ten seconds count as a difference of clocks. No real revert is that fast.
 	i.runPlugin("backup", i.name)
 	return archived, present
 }
@@ -215,6 +217,7 @@ func (i *incident) restoreWithoutClass() {
 	keys, _, m := i.startStuckRestore()
 	other := cure.Follow(i.t, advice.RestoreWithOtherClass).Reached(m)
 	i.run(other.Command())
+	i.waitForCure(keys)
 	i.createRestore("good", "again").waitForComplete()
 	other.Cured(i.waitForCure(keys))
 }
