@@ -8,14 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/lib/advice"
-	"github.com/quorate/quorate/internal/lib/diagnosis"
-	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -64,18 +60,13 @@ func TestDisasterTwice(t *testing.T) {
 	if !isStored(firstScheduled) {
 		promise.Broken(t, "retention has deleted %s before it was adopted", firstScheduled.Name)
 	}
-	scheduled := &v1alpha1.EtcdBackupSchedule{}
-	s.read("rare", scheduled)
-	adopt := cure.Follow(t, advice.AdoptBackups).Reached(diagnosis.Read(scheduled.Status.Conditions, scheduled.Status.Diagnoses, v1alpha1.ConditionScheduled))
-	assertContains(t, s.runPrinted(adopt.Command()), firstScheduled.Name)
+	assertContains(t, s.runPlugin("adopt-backups", "demo", "--yes"), firstScheduled.Name)
 	eventually(t, longTimeout, "retention deletes the adopted backup", func(context.Context) error {
 		if isStored(firstScheduled) {
 			return fmt.Errorf("the store has %v", s.listStored("main"))
 		}
 		return nil
 	})
-	s.read("rare", scheduled)
-	adopt.Cured(meta.FindStatusCondition(scheduled.Status.Conditions, v1alpha1.ConditionScheduled).Reason)
 	s.assertDownload(first) // Retention does not apply to a manual backup.
 }
 

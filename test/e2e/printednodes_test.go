@@ -26,6 +26,12 @@ func (i *incident) removeTaintOnCleanup(node, key string) (remove func()) {
 	return remove
 }
 
+// runAndDetach runs a command of the plugin that waits for the user's next step, and ends the wait as Ctrl-C would.
+func (i *incident) runAndDetach(command string) {
+	i.t.Helper()
+	i.run("timeout --foreground --signal=INT 20 " + command + " || [[ $? =~ ^(3|124)$ ]]")
+}
+
 // closedNode restarts a member whose volume is on a node that admits no new pods.
 func (i *incident) closedNode() {
 	keys, node := i.startDemo(), i.pod("demo-1").Spec.NodeName
@@ -60,7 +66,7 @@ func (i *incident) lostNode() {
 	removeTaint := i.removeTaintOnCleanup(v.node, corev1.TaintNodeOutOfService)
 	i.waitForFirstAdvice(advice.BringNodeBack)
 	replace := cure.Follow(i.t, advice.ReplaceLostMember).Reached(i.waitForAdvice(advice.ReplaceLostMember))
-	i.run(replace.Command() + " " + mayNeedAction) // The new member needs a node.
+	i.runAndDetach(replace.Command()) // The old pod cannot end while its node is down.
 	mark := cure.Follow(i.t, advice.MarkNodeOutOfService).Reached(i.waitForAdvice(advice.MarkNodeOutOfService))
 	i.run(mark.Command())
 	share := cure.Follow(i.t, advice.ShareNodes).Reached(i.waitForFirstAdvice(advice.ShareNodes))
@@ -85,7 +91,7 @@ func (i *incident) lostNodes() {
 		i.removeTaintOnCleanup(node, corev1.TaintNodeOutOfService)
 	}
 	recovery := cure.Follow(i.t, advice.RecoverWithoutMembers).Reached(i.waitForAdvice(advice.RecoverWithoutMembers))
-	i.run(recovery.Command() + " " + mayNeedAction) // The recovery waits until the lost members have certainly stopped.
+	i.runAndDetach(recovery.Command()) // The recovery waits until the lost members have certainly stopped.
 	var marks []*cure.Cure
 	for previous := ""; len(marks) < len(lost); { // The message names one node at a time.
 		mark := cure.Follow(i.t, advice.MarkNodeOutOfService)
