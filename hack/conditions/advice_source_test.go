@@ -117,7 +117,7 @@ func TestCommandsComeFromTheCatalog(t *testing.T) {
 	for file, parsed := range parseProduct(t, "controllers/*.go", "internal/operator/*.go") {
 		for node := range ast.Preorder(parsed) {
 			// The operator reads this prefix from the annotation of a move, and does not print it.
-			isParsed := stringValue(node) == "kubectl quorate import " && strings.HasSuffix(file, "observe/move.go")
+			isParsed := stringValue(node) == "kubectl quorate import" && strings.HasSuffix(file, "observe/move.go")
 			if pattern.MatchString(stringValue(node)) && !isParsed {
 				t.Errorf("%s: this belongs in internal/lib/advice: %q", file, stringValue(node))
 			}

@@ -11,7 +11,8 @@ const clientsReload = ". Clients must load their Secret again"
 // Lost or replaced CAs.
 var (
 	RestoreSecrets = define("RestoreSecrets", "If you have a backup of Secret {secrets...}, restore it", kubectl("apply -f {backupFile}"))
-	RotateCAs      = define("RotateCAs", "Without a backup, replace all CAs with the annotation etcd.quorate.dev/rotate-ca. The members restart one at a time"+
+	RotateCAs      = define("RotateCAs", "Without a backup, replace all CAs: set the annotation etcd.quorate.dev/rotate-ca to a new value. "+
+		"The members restart one at a time"+
 		clientsReload, rotateCAs, see("docs/certificates.md#a-ca-is-lost"))
 	ReplaceLostCAs = define("ReplaceLostCAs", "Without a backup, request new CAs with the annotation etcd.quorate.dev/rotate-ca, stop all members with "+
 		"spec.hibernated, and start them again. They keep their data"+clientsReload,
@@ -35,7 +36,7 @@ var (
 	RestartClients = define("RestartClients", "Renew these certificates if you issue them yourself, and restart the clients. "+
 		"An EtcdUser with a long spec.validity needs that less often")
 	ClosePlaintext    = define("ClosePlaintext", "Once all clients use TLS, set {fields}", patchCluster(`spec.tls.plaintext="Never"`))
-	EnableAuth        = define("EnableAuth", "To admit clients with a password, set {fields}", patchCluster(`spec.auth.mode="Enabled"`))
+	EnableAuth        = define("EnableAuth", "To turn authentication on, set {fields} in the EtcdCluster", patchCluster(`spec.auth.mode="Enabled"`))
 	ShowUsers         = define("ShowUsers", "If this lasts, see which EtcdUser is not ready", kubectl("get etcdusers"))
 	CreateRootUser    = define("CreateRootUser", "With the credentials of an administrator of this etcd, create the user root with the role root")
 	StopManagingUsers = define("StopManagingUsers", "To admit etcdctl and all other clients, set {fields}", patchCluster(`spec.auth=null`))

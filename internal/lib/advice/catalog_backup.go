@@ -82,9 +82,7 @@ var (
 
 // The archive of writes.
 var (
-	ReadArchiverLog    = define("ReadArchiverLog", "The archiver's log may say more", kubectl("logs job/{job}"))
-	RestartForArchiver = define("RestartForArchiver", "If the log shows that the members refuse the archiver, restart them to update their agents",
-		plugin("restart {cluster}"))
+	ReadArchiverLog      = define("ReadArchiverLog", "The archiver's log may say more", kubectl("logs job/{job}"))
 	DeleteFormerArchiver = define("DeleteFormerArchiver", "Delete pod {pod}", kubectl("delete pod {pod}"))
 	RemoveSecondArchive  = define("RemoveSecondArchive", "Remove spec.archive from EtcdBackupSchedule {schedule}", patch(thisSchedule, `spec.archive=null`))
 	SynchronizeClocks    = define("SynchronizeClocks", "Synchronize the clocks of the nodes")

@@ -42,7 +42,7 @@ var (
 	ChangeVersion = define("ChangeVersion", "To use a version that works here, set {fields}", patchCluster(`spec.version="{version}"`))
 	UpgradeEtcd   = define("UpgradeEtcd", "To get the fixes, set {fields}. The members restart one at a time", patchCluster(`spec.version="{version}"`))
 	ConvertData   = define("ConvertData", "Use a backup of etcd {oldest} to {newest}, or a release of Quorate that supports its version")
-	RemoveV2Data  = define("RemoveV2Data", "Move all data of the v2 API to the v3 API, as etcd's guide for 3.5 describes, or delete it")
+	RemoveV2Data  = define("RemoveV2Data", "If the member has data of the v2 API, move it to the v3 API, as etcd's guide for 3.5 describes, or delete it")
 )
 
 // A full database or volume.

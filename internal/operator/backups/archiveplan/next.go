@@ -171,7 +171,8 @@ func (o Observation) explainSilence() message.Message {
 	case !o.AgentsAnswer:
 		return message.New("No member answers, so the state of the archiver is unknown", advice.ShowStatus)
 	}
-	return message.New("The archiver does not report to any member", advice.ReadArchiverLog.With("job", o.Job.Name), advice.RestartForArchiver)
+	return message.New("The archiver does not report to any member. If the agents are outdated, the members refuse it",
+		advice.ReadArchiverLog.With("job", o.Job.Name), advice.ShowStatus)
 }
 
 // awaitArchiver reports a fault once it has lasted. Until then, the condition stays as it is, unless it is true and the archiver is new.

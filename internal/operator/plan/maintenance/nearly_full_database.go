@@ -51,7 +51,7 @@ func adviseMoreRoom(c *state.Cluster, u state.DatabaseUsage) (m message.Message)
 	if quota := min(2*u.Quota, maxQuotaBytes) >> 20 << 20; quota > u.Quota {
 		larger := c.QuotaAdvice(quota, memory)
 		if m = m.Advise(larger); larger.Name == "" {
-			m = m.Note("The spec already asks for a larger quota. The members restart with it once their volumes have grown")
+			m = m.Note("The spec already asks for a larger quota. The members restart with it as soon as their volumes are large enough")
 		}
 	}
 	if !c.CompactWhenNeeded && hasManyKeys {
