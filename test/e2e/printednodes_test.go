@@ -37,7 +37,7 @@ func (i *incident) closedNode() {
 	keys, node := i.startDemo(), i.pod("demo-1").Spec.NodeName
 	i.t.Cleanup(func() { i.uncordon(node) })
 	kubectl(i.t, "cordon", node)
-	i.deletePod("demo-1")
+	i.remove(i.pod("demo-1"))
 	uncordon := cure.Follow(i.t, advice.UncordonNode).Reached(i.waitForFirstAdvice(advice.UncordonNode))
 	i.run(uncordon.Command())
 	uncordon.Cured(i.waitForCure(keys))
@@ -45,7 +45,7 @@ func (i *incident) closedNode() {
 	i.removeTaintOnCleanup(node, "dedicated")
 	taint := func() {
 		kubectl(i.t, "taint", "node", node, "dedicated=other:NoSchedule")
-		i.deletePod("demo-1")
+		i.remove(i.pod("demo-1"))
 	}
 	taint()
 	remove := cure.Follow(i.t, advice.RemoveNodeTaint).Reached(i.waitForAdvice(advice.RemoveNodeTaint))
