@@ -93,7 +93,7 @@ func (i *incident) lostNodes() {
 	recovery := cure.Follow(i.t, advice.RecoverWithoutMembers).Reached(i.waitForAdvice(advice.RecoverWithoutMembers))
 	i.runAndDetach(recovery.Command()) // The recovery waits until the lost members have certainly stopped.
 	var marks []*cure.Cure
-	for previous := ""; len(marks) < len(lost); { // The message names one node at a time.
+	for previous := ""; len(marks) < len(lost); { // Each command is for one node.
 		mark := cure.Follow(i.t, advice.MarkNodeOutOfService)
 		eventually(i.t, longTimeout, "the next node is named", func(context.Context) error {
 			if mark.Reached(i.waitForAdvice(advice.MarkNodeOutOfService)).Command() == previous {
