@@ -60,7 +60,8 @@ func Next(o Observation, now time.Time) (d Decision) {
 
 // findPause returns the condition for a schedule that is not meant to archive now, or nil.
 func (o Observation) findPause() *Condition {
-	why, m, schedule := reason.ArchivePaused, message.Message{}, o.SchedulePlan.Schedule.Schedule
+	var m message.Message
+	why, schedule := reason.ArchivePaused, o.SchedulePlan.Schedule.Schedule
 	switch c := o.SchedulePlan.Cluster; {
 	case o.OlderSchedule != "":
 		why = reason.OtherScheduleArchives

@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
+// BackupDryRun returns the status of a dry run of a restore from a backup: what the restore would do, or what blocks it.
 func BackupDryRun(c *state.Cluster, request *state.RestoreRequest) decision.RestoreStatus {
 	if d := CheckRestoreCanBegin(c, request); d != nil {
 		return decision.BlockedDryRun(c, d.Message)

@@ -22,6 +22,7 @@ func DefragmentOnRequest(c *state.Cluster) *decision.Decision {
 	return defragmentVoter(c, voter, "as requested", reason.Defragmenting)
 }
 
+// NextToDefragmentOnRequest returns the voter that a running defragmentation request handles next, and false if there is none.
 func NextToDefragmentOnRequest(c *state.Cluster) (state.ListedMember, bool) {
 	if !c.IsRequestRunning(state.OperationDefragment) {
 		return state.ListedMember{}, false

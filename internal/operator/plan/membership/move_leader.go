@@ -20,6 +20,7 @@ func transferLeadership(c *state.Cluster, leader state.ListedMember, reasonCode 
 		fmt.Sprintf("%s is the leader and %s. Moving leadership to %s.", leader, requirement, successor))
 }
 
+// NewMoveLeader returns the action that transfers leadership. Both members must have a replica.
 func NewMoveLeader(from, to state.ListedMember) action.MoveLeader {
 	return action.MoveLeader{From: from.Replica.Name, To: to.Replica.Name, FromID: from.Entry.ID, ToID: to.Entry.ID}
 }

@@ -93,7 +93,7 @@ func checkNoLearnerWritesLost(c *state.Cluster, s memberSurvey, survivor state.M
 }
 
 // checkUnreachableWrites blocks the recovery while a member that is known to have unique writes does not answer.
-func checkUnreachableWrites(c *state.Cluster, survey memberSurvey) *decision.Decision {
+func checkUnreachableWrites(survey memberSurvey) *decision.Decision {
 	unreachable := list.Filter(list.Map(survey.undetermined, absentMember.member), state.Member.HasUniqueWrites)
 	if len(unreachable) == 0 {
 		return nil

@@ -31,7 +31,7 @@ func RecoverFromSurvivor(c *state.Cluster) *decision.Decision {
 	case record.InProgress():
 		return nil
 	case len(haltedMembers(c, "")) > 0:
-		return resumeEtcd(c, haltedMembers(c, ""), "No recovery from a survivor is under way")
+		return resumeEtcd(haltedMembers(c, ""), "No recovery from a survivor is under way")
 	case c.HasQuorum():
 		return nil
 	case request != nil && request.FromSurvivor && !c.IsRestoreCompleted(request):
@@ -55,7 +55,7 @@ func haltedMembers(c *state.Cluster, exceptUID string) []state.Member {
 	})
 }
 
-func resumeEtcd(c *state.Cluster, members []state.Member, cause string) *decision.Decision {
+func resumeEtcd(members []state.Member, cause string) *decision.Decision {
 	names := state.MemberNames(members)
 	return decision.Act(action.HaltEtcd{Members: names, RestoreUID: ""}, reason.RollingBackRestore,
 		fmt.Sprintf("%s. Starting etcd on %s again.", cause, list.Join(names)))
@@ -114,7 +114,7 @@ func continueRecovery(c *state.Cluster, record *state.RestoreRecord) *decision.D
 	}); len(recovering) > 0 {
 		return decision.Wait(reason.RecoveringFromSurvivor, fmt.Sprintf("%s is becoming the new cluster.", list.Join(state.MemberNames(recovering))))
 	}
-	if hasNoCandidate(c, survey) && isRecoveryAbandoned(c, record) {
+	if hasNoCandidate(survey) && isRecoveryAbandoned(c, record) {
 		return cancelImpossibleRecovery(c, record)
 	}
 	if d := cancelForBackup(c, record, survey); d != nil {
@@ -149,7 +149,7 @@ func cancelForBackup(c *state.Cluster, record *state.RestoreRecord, survey membe
 
 // hasNoCandidate reports whether no member can ever be the survivor: the state of all members is known, and none with
 // data is a voter.
-func hasNoCandidate(c *state.Cluster, survey memberSurvey) bool {
+func hasNoCandidate(survey memberSurvey) bool {
 	allReported := !slices.ContainsFunc(survey.membersWithData, state.Member.LacksMemberList)
 	return allReported && len(survey.undetermined) == 0 && len(survey.unknownMembers) == 0 && len(list.Filter(survey.membersWithData, state.Member.IsVoter)) == 0
 }
@@ -172,7 +172,7 @@ func cancelImpossibleRecovery(c *state.Cluster, record *state.RestoreRecord) *de
 // cancelRecovery starts etcd again on the halted members, and then removes the recovery from the status.
 func cancelRecovery(c *state.Cluster, record *state.RestoreRecord, cause, note string) *decision.Decision {
 	if halted := haltedMembers(c, ""); len(halted) > 0 {
-		return resumeEtcd(c, halted, cause)
+		return resumeEtcd(halted, cause)
 	}
 	return decision.Act(action.CancelRestore{Name: record.Name}, reason.RollingBackRestore, cause+"."+note)
 }
@@ -189,7 +189,7 @@ func returnToHaltedMembers(c *state.Cluster, record *state.RestoreRecord, survey
 	if _, restorable := mostCompleteDatabase(c.Members); !found || restorable || len(survey.membersWithData)+len(survey.undetermined) > 0 {
 		return nil
 	}
-	if d := deleteLostMembers(c, record, survey, halted); d != nil || c.ReportedTimeline(c.Record.ClusterID).ID != 0 {
+	if d := deleteLostMembers(record, survey, halted); d != nil || c.ReportedTimeline(c.Record.ClusterID).ID != 0 {
 		return d
 	}
 	return decision.Act(decision.RecordFormed(c, halted.Agent.Volume.Authorization.ClusterID), reason.RecoveringFromSurvivor, fmt.Sprintf(
@@ -206,13 +206,13 @@ func awaitRecoveredCluster(c *state.Cluster, record *state.RestoreRecord, survey
 	if len(starting) > 0 {
 		return decision.Wait(reason.RecoveringFromSurvivor, fmt.Sprintf("Waiting for %s to serve the recovered data.", list.Join(state.MemberNames(starting))))
 	}
-	if d := awaitPossibleQuorum(c, survey); d != nil {
+	if d := awaitPossibleQuorum(survey); d != nil {
 		return d
 	}
 	if isRecoveryAbandoned(c, record) {
 		return cancelImpossibleRecovery(c, record)
 	}
-	if hasNoCandidate(c, survey) {
+	if hasNoCandidate(survey) {
 		return reportNoSurvivor(c, "No voter with data answers")
 	}
 	if len(survey.membersWithData) == 0 {
@@ -238,7 +238,7 @@ func cancelUnneededRecovery(c *state.Cluster, record *state.RestoreRecord) *deci
 // and then makes the chosen member a new cluster.
 func forceNewCluster(c *state.Cluster, record *state.RestoreRecord, survey memberSurvey) *decision.Decision {
 	if haltedEarlier := haltedMembers(c, record.UID); len(haltedEarlier) > 0 {
-		return resumeEtcd(c, haltedEarlier, "They were stopped for an earlier EtcdRestore")
+		return resumeEtcd(haltedEarlier, "They were stopped for an earlier EtcdRestore")
 	}
 	if running := list.Filter(survey.membersWithData, func(m state.Member) bool { return m.Agent.State != memberapi.StateHalted }); len(running) > 0 {
 		return decision.Act(action.HaltEtcd{Members: state.MemberNames(running), RestoreUID: record.UID}, reason.RecoveringFromSurvivor,
@@ -264,7 +264,7 @@ func forceNewCluster(c *state.Cluster, record *state.RestoreRecord, survey membe
 	if d := checkRoomForFork(c, survivor); d != nil {
 		return d
 	}
-	if d := deleteLostMembers(c, record, survey, survivor); d != nil {
+	if d := deleteLostMembers(record, survey, survivor); d != nil {
 		return d
 	}
 	fork := decision.ForkTimeline(c, new(survivor.Timeline()))
@@ -277,7 +277,7 @@ func forceNewCluster(c *state.Cluster, record *state.RestoreRecord, survey membe
 
 // deleteLostMembers deletes the PVCs and pods of lost members one at a time, and waits for the pods to terminate. Old
 // members that came back together could otherwise form a second cluster.
-func deleteLostMembers(c *state.Cluster, record *state.RestoreRecord, survey memberSurvey, survivor state.Member) *decision.Decision {
+func deleteLostMembers(record *state.RestoreRecord, survey memberSurvey, survivor state.Member) *decision.Decision {
 	terminating := list.Filter(survey.lost, absentMember.isTerminating)
 	for _, m := range survey.lost {
 		if m.canComeBack() && !m.isTerminating() {

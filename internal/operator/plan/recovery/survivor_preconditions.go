@@ -18,7 +18,7 @@ import (
 // checkRecoveryPreconditions blocks or waits while no member may become the survivor. restoreName is the EtcdRestore
 // in which the user can declare members lost, or "" if there is none yet.
 func checkRecoveryPreconditions(c *state.Cluster, survey memberSurvey, restoreName string) *decision.Decision {
-	if d := cmp.Or(awaitPossibleQuorum(c, survey), lifecycle.CheckFenceNotRequired(c), checkUnreachableWrites(c, survey)); d != nil {
+	if d := cmp.Or(awaitPossibleQuorum(survey), lifecycle.CheckFenceNotRequired(c), checkUnreachableWrites(survey)); d != nil {
 		return d
 	}
 	withoutList := list.Filter(survey.membersWithData, state.Member.LacksMemberList)
@@ -50,7 +50,7 @@ func checkRoomForFork(c *state.Cluster, survivor state.Member) *decision.Decisio
 }
 
 // awaitPossibleQuorum waits instead of recovering if the members with data have a leader, or are enough to elect one.
-func awaitPossibleQuorum(c *state.Cluster, survey memberSurvey) *decision.Decision {
+func awaitPossibleQuorum(survey memberSurvey) *decision.Decision {
 	withLeader := list.Filter(survey.membersWithData, func(m state.Member) bool { return m.Agent.Etcd != nil && m.Agent.Etcd.Leader != 0 && !m.IsLearner() })
 	if len(withLeader) > 0 {
 		return decision.Wait(reason.MembersUnreachable, fmt.Sprintf(

@@ -186,7 +186,7 @@ var mutants = []mutant{
 		`|| m.SeemsEmptied())`, `|| m.SeemsEmptied()) && !planted("broken-ones-wait")`,
 		"-members 1 -limit 1 -changes 2 -configs 3", "must not end like this"},
 	{"survives-at-once", "recovery/survivor.go",
-		`deleteLostMembers(c, record, survey, survivor); d != nil {`, `deleteLostMembers(c, record, survey, survivor); d != nil && !planted("survives-at-once") {`,
+		`deleteLostMembers(record, survey, survivor); d != nil {`, `deleteLostMembers(record, survey, survivor); d != nil && !planted("survives-at-once") {`,
 		"-members 3 -faults 4 -survives", "a quorum of old members runs"},
 	{"first-one-survives", "recovery/survivor_choice.go",
 		`!found || isLogAhead(*m.Agent.Log, *best.Agent.Log)`, `!found || isLogAhead(*m.Agent.Log, *best.Agent.Log) && !planted("first-one-survives")`,

@@ -129,10 +129,12 @@ func (c *Cluster) KnownIDs(m Member) []etcd.MemberID {
 	return slices.DeleteFunc(slices.Compact(ids), func(id etcd.MemberID) bool { return id == 0 })
 }
 
+// FindVoter returns the voter whose replica has the name, and false if there is none.
 func (c *Cluster) FindVoter(name etcd.MemberName) (ListedMember, bool) {
 	return list.First(c.Voters(), HasName(name))
 }
 
+// HasName returns a predicate that matches the member whose replica has the name.
 func HasName(name etcd.MemberName) func(ListedMember) bool {
 	return func(l ListedMember) bool { return l.Replica != nil && l.Replica.Name == name }
 }
