@@ -30,6 +30,7 @@ type fakeAgent struct {
 	report         memberapi.Report
 	joins          []memberapi.JoinRequest
 	lastWithdrawal string // Withdrawal of the last drain request
+	fullStops      []memberapi.FullStopRequest
 	// onJoin, if set, decides the result of a join request.
 	onJoin func(memberapi.JoinRequest) error
 	server *http.Server
@@ -78,6 +79,7 @@ func startFakeAgent(t *testing.T, namespace string, report memberapi.Report) *fa
 	mux.HandleFunc("POST "+memberapi.PathFormed, func(w http.ResponseWriter, _ *http.Request) { a.writeReport(w) })
 	mux.HandleFunc("POST "+memberapi.PathJoin, a.serveJoin)
 	mux.HandleFunc("POST "+memberapi.PathDrain, commandHandler(a, a.drain))
+	mux.HandleFunc("POST "+memberapi.PathFullStop, commandHandler(a, func(r memberapi.FullStopRequest) { a.fullStops = append(a.fullStops, r) }))
 	mux.HandleFunc("POST "+memberapi.PathPrepare, commandHandler(a, a.prepare))
 	mux.HandleFunc("POST "+memberapi.PathDefragment, commandHandler(a, a.defragment))
 	mux.HandleFunc("POST "+memberapi.PathCompare, commandHandler(a, a.compare))

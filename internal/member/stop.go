@@ -8,6 +8,7 @@ import (
 
 	"go.uber.org/zap"
 
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/control"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
@@ -23,7 +24,7 @@ const (
 	drainPollInterval = 20 * time.Millisecond
 )
 
-// stop shuts the member down gracefully after SIGTERM: it transfers the leadership, drains the clients and closes
+// stop shuts the member down gracefully after SIGTERM: it hands over to the other members, unless they stop too, and closes
 // etcd. The readiness probe already fails at this point.
 func (m *Member) stop() error {
 	v := m.View()
@@ -36,13 +37,9 @@ func (m *Member) stop() error {
 	}
 	m.Upgrade.Cancel() // etcd cannot close while its database is being read
 	startTime := time.Now()
-	successor, err := v.Server.TransferLeadership(context.Background())
-	if err != nil {
-		m.Log.Warn("leadership stays until etcd closes", zap.Error(err))
-	}
-	m.Log.Info("draining", zap.Stringer("leadershipTo", successor), zap.Duration("handOverTook", time.Since(startTime)),
-		zap.Duration("drain", m.Config.DrainDelay))
-	if err := m.awaitDrain(v.Server, startTime); err != nil {
+	if m.IsFullStopAnnounced() {
+		m.Log.Info("all members stop, so leadership and clients are not handed over")
+	} else if err := m.handOver(v.Server, startTime); err != nil {
 		return fmt.Errorf("while draining: %w", err)
 	}
 	if s := m.ArchiveStatus(); s != nil && s.AgeMillis < maxArchiverSilence.Milliseconds() {
@@ -52,6 +49,31 @@ func (m *Member) stop() error {
 	m.closeEtcd(v.Server)
 	m.Log.Info("etcd is closed", zap.Duration("took", time.Since(startTime)))
 	return errStopped
+}
+
+// handOver moves the leadership and then the clients to other members. The leadership may return during the drain, if its new
+// holder stops too. Both transfers together take at most server.MaxTransferWait.
+func (m *Member) handOver(s *server.Server, stopTime time.Time) error {
+	successor := m.transferLeadership(s, server.MaxTransferWait)
+	took := time.Since(stopTime)
+	m.Log.Info("draining", zap.Stringer("leadershipTo", successor), zap.Duration("handOverTook", took), zap.Duration("drain", m.Config.DrainDelay))
+	if err := m.awaitDrain(s, stopTime); err != nil {
+		return err
+	}
+	if took < server.MaxTransferWait {
+		m.transferLeadership(s, server.MaxTransferWait-took)
+	}
+	return nil
+}
+
+func (m *Member) transferLeadership(s *server.Server, timeout time.Duration) etcd.MemberID {
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+	successor, err := s.HandOver(ctx)
+	if err != nil {
+		m.Log.Warn("no member has taken over the leadership", zap.Error(err))
+	}
+	return successor
 }
 
 // awaitDrain serves clients until the pod has left its Services, unless the operator has just moved them all away.

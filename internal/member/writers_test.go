@@ -13,35 +13,40 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// shortWriteTimeout is for tests that move the leadership. A write that is dropped during the move hangs until its timeout.
+// shortWriteTimeout is for tests in which a write may be dropped. Such a write hangs until its timeout.
 const shortWriteTimeout = 300 * time.Millisecond
 
 // writers is a group of clients that continuously put new keys.
 type writers struct {
-	stop func() // returns once all writers have stopped
+	stop   func() // returns once all writers have stopped
+	finish func() // is like stop, but does not cancel the writes in flight
 
-	mu     sync.Mutex
-	keys   []string      // keys whose writes were acknowledged
-	maxGap time.Duration // the longest time between two acknowledged writes
-	failed int
+	mu      sync.Mutex
+	keys    []string      // keys whose writes were acknowledged
+	maxGap  time.Duration // the longest time between two acknowledged writes
+	longest time.Duration // the longest write
+	failed  int
+	lastErr error
 }
 
 // startWriters writes through each client until stop is called or the test ends. timeout limits each write.
 func startWriters(t *testing.T, timeout time.Duration, clients ...*clientv3.Client) *writers {
 	ctx, cancel := context.WithCancel(t.Context())
 	var wg sync.WaitGroup
-	w, lastAck := &writers{stop: func() { cancel(); wg.Wait() }}, time.Now()
+	running, finish := context.WithCancel(ctx)
+	w, lastAck := &writers{stop: func() { cancel(); wg.Wait() }, finish: func() { finish(); wg.Wait() }}, time.Now()
 	t.Cleanup(w.stop)
 	for n, c := range clients {
 		wg.Go(func() {
-			for i := 0; ctx.Err() == nil; i++ {
+			for i := 0; running.Err() == nil; i++ {
 				key := fmt.Sprintf("written-%d-%d", n, i)
 				putCtx, cancel := context.WithTimeout(ctx, timeout)
+				start := time.Now()
 				_, err := c.Put(putCtx, key, "v")
 				cancel()
 				w.mu.Lock()
-				if err != nil {
-					w.failed++
+				if w.longest = max(w.longest, time.Since(start)); err != nil {
+					w.failed, w.lastErr = w.failed+1, err
 				} else {
 					w.keys, w.maxGap, lastAck = append(w.keys, key), max(w.maxGap, time.Since(lastAck)), time.Now()
 				}

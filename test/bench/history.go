@@ -113,6 +113,18 @@ func (h history) longestGap(w window) (longest time.Duration, start time.Time) {
 	return longest, start
 }
 
+// slowWrites returns the number of attempts to write that started in w and took longer than limit, and the longest duration.
+func (h history) slowWrites(w window, limit time.Duration) (count int, longest time.Duration) {
+	for _, a := range h.Operations {
+		if took := time.Duration(a.Return - a.Call); a.Kind == "put" && w.contains(a.Call) {
+			if longest = max(longest, took); took > limit {
+				count++
+			}
+		}
+	}
+	return count, longest
+}
+
 // firstSuccess returns the time of the first acknowledgement of a write after start, or the zero time.
 func (h history) firstSuccess(start time.Time) (first time.Time) {
 	for _, a := range h.Operations {

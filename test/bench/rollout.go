@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -56,6 +57,49 @@ func (b *bench) measureRollout(ctx context.Context) error {
 	printResult("rollout.bare.seconds", median(bareStats.seconds), "seconds", goal{})
 	printResult("rollout.ratio", median(quorateStats.seconds)/median(bareStats.seconds), "ratio", atMost(1.6))
 	printNote("of the bare StatefulSet's %d writes %d attempts failed", bareStats.writes, bareStats.failedAttempts)
+	next := b.options.rounds
+	if err := b.measureBusyRollouts(ctx, s.name(), "rollout", atMost(0), atMost(500), func(round int) error {
+		_, err := s.restartAll(ctx, next+round)
+		return err
+	}); err != nil {
+		return err
+	}
+	return b.measureBusyRollouts(ctx, bareCluster{}.name(), "rollout.bare", goal{}, goal{}, func(round int) error { return b.restartBare(ctx, next+round) })
+}
+
+// busyPace is an application with 64 clients, which wait longer for a write than etcd does.
+var busyPace = writerPace{interval: 1200 * time.Microsecond, attemptTimeout: 15 * time.Second, retryTimeout: 15 * time.Second, connections: 64}
+
+// measureBusyRollouts counts the writes of a busy application that hang. A single writer seldom has one in flight when the leader changes.
+func (b *bench) measureBusyRollouts(ctx context.Context, cluster, prefix string, slowGoal, longestGoal goal, restart func(round int) error) error {
+	var slowWrites int
+	var longestWrite time.Duration
+	for round := range b.options.rounds {
+		w, err := b.startPacedWriter(ctx, cluster, busyPace)
+		if err != nil {
+			return err
+		}
+		defer w.remove(ctx)
+		if err := sleep(ctx, 2*settleTime); err != nil {
+			return err
+		}
+		start := time.Now()
+		if err := errors.Join(restart(round), sleep(ctx, settleTime)); err != nil {
+			return err
+		}
+		rollout := window{start, time.Now()}
+		h, err := w.stop(ctx)
+		if err != nil {
+			return err
+		}
+		stats := h.summarize(rollout)
+		slow, longest := h.slowWrites(rollout, time.Second)
+		slowWrites, longestWrite = slowWrites+slow, max(longestWrite, longest)
+		printNote("busy rollout of %s: %d of %d writes above a second, longest %.0f ms, failed attempts %s; load %s",
+			cluster, slow, stats.writes, milliseconds(longest), stats.formatErrors(), readFirstFields("/proc/loadavg", 1))
+	}
+	printResult(prefix+".slow.writes", float64(slowWrites), "writes", slowGoal)
+	printResult(prefix+".longest.ms", milliseconds(longestWrite), "ms", longestGoal)
 	return nil
 }
 

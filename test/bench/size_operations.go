@@ -44,7 +44,7 @@ var sizeOperations = []sizeOperation{
 }
 
 // sizePace leaves the CPUs to the operation, and does not take a slow write for an outage.
-var sizePace = writerPace{interval: 100 * time.Millisecond, attemptTimeout: time.Second, retryTimeout: 5 * time.Second}
+var sizePace = writerPace{interval: 100 * time.Millisecond, attemptTimeout: time.Second, retryTimeout: 5 * time.Second, connections: 1}
 
 // copyDatabase is the baseline: it copies a member's database to another volume, and syncs it.
 func (s *sizeBench) copyDatabase(ctx context.Context, r *sizeResult) error {

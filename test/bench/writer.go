@@ -29,11 +29,14 @@ type writer struct {
 
 // startWriter starts a writer and waits until its first 100 writes are acknowledged.
 func (b *bench) startWriter(ctx context.Context, cluster string) (*writer, error) {
-	return b.startPacedWriter(ctx, cluster, writerPace{writerInterval, writerAttemptTimeout, writerRetryTimeout})
+	return b.startPacedWriter(ctx, cluster, writerPace{writerInterval, writerAttemptTimeout, writerRetryTimeout, 1})
 }
 
 // writerPace holds the time between two writes, the timeout of an attempt, and that of a write with its retries.
-type writerPace struct{ interval, attemptTimeout, retryTimeout time.Duration }
+type writerPace struct {
+	interval, attemptTimeout, retryTimeout time.Duration
+	connections                            int
+}
 
 // startPacedWriter starts a writer and waits until the writes of one second are acknowledged.
 func (b *bench) startPacedWriter(ctx context.Context, cluster string, pace writerPace) (*writer, error) {
@@ -63,7 +66,8 @@ func (b *bench) startPacedWriter(ctx context.Context, cluster string, pace write
 func (b *bench) createWriter(ctx context.Context, cluster string, pace writerPace) (*writer, error) {
 	pod := b.newLoadPod("writer", []string{cluster}, []string{
 		"--endpoint=" + clientServiceURL(cluster), "--tls=/tls/" + cluster, "--pause=" + pace.interval.String(),
-		"--attempt=" + pace.attemptTimeout.String(), "--patience=" + pace.retryTimeout.String(), "steady", fmt.Sprintf(":%d", writerPort),
+		"--attempt=" + pace.attemptTimeout.String(), "--patience=" + pace.retryTimeout.String(),
+		"--connections=" + strconv.Itoa(pace.connections), "steady", fmt.Sprintf(":%d", writerPort),
 	})
 	pod.Spec.Containers[0].Image = b.options.clientImage
 	// Without a CPU request, the writer would measure its own scheduling delay.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"go.uber.org/zap"
 
@@ -28,6 +29,7 @@ type Handler struct {
 	Snapshot         restore.Staging
 	defragmentations server.Defragmenter
 	archive          atomic.Pointer[receivedStatus]
+	fullStopExpiry   atomic.Pointer[time.Time]
 
 	mu   sync.RWMutex
 	view View

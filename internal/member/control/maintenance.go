@@ -2,6 +2,7 @@ package control
 
 import (
 	"regexp"
+	"time"
 
 	"go.uber.org/zap"
 
@@ -27,6 +28,18 @@ func (h *Handler) drain(req memberapi.DrainRequest) (followUp func() error, err 
 	}
 	h.Log.Info("clients are told to reconnect", zap.String("withdrawal", req.DrainID))
 	return nil, nil
+}
+
+// announceFullStop keeps the announcement only in memory, so it never applies to the next pod.
+func (h *Handler) announceFullStop(req memberapi.FullStopRequest) (followUp func() error, err error) {
+	h.fullStopExpiry.Store(new(time.Now().Add(time.Duration(req.ValidForMillis) * time.Millisecond)))
+	return nil, nil
+}
+
+// IsFullStopAnnounced reports whether the operator has recently announced that all members stop.
+func (h *Handler) IsFullStopAnnounced() bool {
+	expiry := h.fullStopExpiry.Load()
+	return expiry != nil && time.Now().Before(*expiry)
 }
 
 // startComparison starts hashing all keys, so that the operator can compare the members.

@@ -4,7 +4,8 @@
 // Three steps cannot be entries of that list:
 //
 //   - screen (admission.go) finds the caller from the headers, and charges it before the body is read.
-//   - forward (filter.go) checks the caller again after all waits, and repeats what etcd refuses because another user has changed.
+//   - forward (filter.go) holds a proposal while the leadership moves (proposal_hold.go), checks the caller again after all waits,
+//     and repeats what etcd refuses because another user has changed.
 //   - stream.go ends an open stream once its user has lost access.
 //
 // The filter also answers logins, with tokens of its own (login.go), and remembers who has written which revision (writers.go).

@@ -56,6 +56,8 @@ type Filter struct {
 	streams  sync.Map            // set of *stream
 	inFlight *semaphore.Weighted // bytes of large writes
 
+	proposals *semaphore.Weighted // see allProposals
+
 	requestNanos atomic.Int64 // see RequestTime
 
 	callerMemory int64
@@ -95,6 +97,7 @@ func New(server *etcdserver.EtcdServer, config Config) *Filter {
 	f := &Filter{
 		etcd: server, member: config.Member, tokenTTL: config.TokenTTL, ownFence: config.OwnFence,
 		inFlight: semaphore.NewWeighted(maxInFlightBytes), logins: semaphore.NewWeighted(logins), anonymousLogins: semaphore.NewWeighted(logins),
+		proposals: semaphore.NewWeighted(allProposals),
 	}
 	f.watchSearch.turn = semaphore.NewWeighted(1)
 	f.callerMemory = max(config.CallerMemory, 8*int64(server.Cfg.MaxRequestBytes))
@@ -148,6 +151,12 @@ const maxAttempts = 100
 
 // forward passes an admitted request to etcd, as long as its caller has access.
 func (f *Filter) forward(r *request, next grpc.UnaryHandler) (any, error) {
+	if isHeld(r) {
+		if err := f.beginProposal(r.ctx); err != nil {
+			return nil, err
+		}
+		defer f.endProposal()
+	}
 	r.startExpiry()
 	for attempt := 1; ; attempt++ {
 		if err := f.reauthorize(r); err != nil {

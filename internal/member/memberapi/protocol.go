@@ -17,6 +17,7 @@ const (
 	PathJoin      = "/v1/join"      // POST JoinRequest: Report. Idempotent.
 	PathLeave     = "/v1/leave"     // POST LeaveRequest: Report. Idempotent.
 	PathDrain     = "/v1/drain"     // POST DrainRequest: Report. Idempotent.
+	PathFullStop  = "/v1/full-stop" // POST FullStopRequest: Report. Idempotent.
 )
 
 // EnvVolumeFormat tells "member validate" the Report.VolumeFormat of the running members.

@@ -71,6 +71,13 @@ type DrainRequest struct {
 	DrainID string `json:"drainID"`
 }
 
+// FullStopRequest announces that all members are about to stop together. A member that gets SIGTERM while the announcement is
+// valid hands over neither its leadership nor its clients, because no member would take them.
+type FullStopRequest struct {
+	// ValidForMillis replaces the time that an earlier announcement has left. Zero withdraws it.
+	ValidForMillis int64 `json:"validForMillis"`
+}
+
 // Refusal is the body of every unsuccessful response.
 type Refusal struct {
 	Reason  Reason `json:"reason,omitempty"`

@@ -105,6 +105,11 @@ func (c *Client) Drain(ctx context.Context, req memberapi.DrainRequest) (membera
 	return c.call(ctx, http.MethodPost, memberapi.PathDrain, req)
 }
 
+// AnnounceFullStop tells the member that all members are about to stop.
+func (c *Client) AnnounceFullStop(ctx context.Context, req memberapi.FullStopRequest) (memberapi.Report, error) {
+	return c.call(ctx, http.MethodPost, memberapi.PathFullStop, req)
+}
+
 // Prepare asks the member to prepare for a change to another etcd release line.
 func (c *Client) Prepare(ctx context.Context, req memberapi.PrepareRequest) (memberapi.Report, error) {
 	return c.call(ctx, http.MethodPost, memberapi.PathPrepare, req)

@@ -9,30 +9,49 @@ import (
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
-// leaderTransferTimeout limits the transfer, because a shutdown must not wait for a quorum.
-const leaderTransferTimeout = time.Second
+// MaxTransferWait limits how long a leader waits for a successor, because a shutdown must not wait for a quorum.
+const MaxTransferWait = time.Second
 
-// TransferLeadership moves the leadership from this member to the voter with the longest log. It returns the new
-// leader, or zero if this member is not the leader, no voter qualifies, or etcd chose the successor.
-func (s *Server) TransferLeadership(ctx context.Context) (etcd.MemberID, error) {
+// HandOver is the planned transfer of the leadership, during which all members hold proposals. It chooses the voter with the
+// longest log. It returns the new leader, or zero if this member is not the leader, no voter qualifies, or etcd chose the successor.
+func (s *Server) HandOver(ctx context.Context) (etcd.MemberID, error) {
+	return s.transferLeadership(ctx, s.holdAllProposals)
+}
+
+// abandonLeadership is HandOver for a leader that is stuck. Its proposals in flight would never finish, so there is no hold.
+func (s *Server) abandonLeadership() error {
+	ctx, cancel := context.WithTimeout(context.Background(), MaxTransferWait)
+	defer cancel()
+	_, err := s.transferLeadership(ctx, func(context.Context) {})
+	return err
+}
+
+func (s *Server) transferLeadership(ctx context.Context, prepare func(context.Context)) (etcd.MemberID, error) {
 	self := uint64(s.ID())
-	if s.Server.Lead() != self {
+	if s.Server.Lead() != self || len(s.Members().Voters()) == 1 {
 		return 0, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, leaderTransferTimeout)
-	defer cancel()
 	status, known := etcdline.ReadRaftStatus(s.ID())
 	if !known || len(status.Progress) == 0 {
+		prepare(ctx)
 		return 0, s.transferToLongestConnected(ctx)
 	}
 	successor := bestSuccessor(self, status.Progress)
 	if successor == 0 {
 		return 0, nil
 	}
+	prepare(ctx)
 	if err := s.Server.MoveLeader(ctx, self, successor); err != nil {
 		return 0, fmt.Errorf("move leadership to %s: %w", etcd.MemberID(successor), err)
 	}
 	return etcd.MemberID(successor), nil
+}
+
+// prepareMoveLeader holds proposals before etcd serves an authorized MoveLeader request, unless no transfer will follow.
+func (s *Server) prepareMoveLeader(ctx context.Context, target etcd.MemberID) {
+	if _, isVoter := s.Members().Voters().ByID(target); isVoter && target != s.ID() && etcd.MemberID(s.Server.Leader()) == s.ID() {
+		s.holdAllProposals(ctx)
+	}
 }
 
 // transferToLongestConnected lets etcd choose the successor, which is the voter that has been connected the longest.

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"net"
 	"net/http"
@@ -81,7 +82,7 @@ func (s *Server) pollPeerShortages(ctx context.Context) {
 	}
 	p.unpolledBytes.Store(0)
 	for _, m := range s.Members() {
-		if m.ID == s.ID() || len(m.PeerURLs) == 0 {
+		if m.ID == s.ID() {
 			continue
 		}
 		if _, running := p.polling.LoadOrStore(m.ID, true); running {
@@ -99,20 +100,28 @@ func (s *Server) pollPeerShortages(ctx context.Context) {
 }
 
 func (s *Server) askShortage(ctx context.Context, m etcd.Member) (status int) {
-	peer, err := url.Parse(m.PeerURLs[0])
-	if err != nil || s.Server.IsIDRemoved(uint64(m.ID)) {
-		return noShortage
-	}
 	ctx, cancel := context.WithTimeout(ctx, peerPollTimeout)
 	defer cancel()
-	address := net.JoinHostPort(peer.Hostname(), strconv.Itoa(s.config.Listen.Probe))
-	request, err := http.NewRequestWithContext(ctx, http.MethodHead, "http://"+address+ShortagePath, nil)
+	return cmp.Or(s.askPeer(ctx, m, http.MethodHead, ShortagePath), noShortage)
+}
+
+// askPeer sends a request to the probe port of another member. It returns the HTTP status, or 0 if there is no response.
+func (s *Server) askPeer(ctx context.Context, m etcd.Member, method, path string) (status int) {
+	if len(m.PeerURLs) == 0 || s.Server.IsIDRemoved(uint64(m.ID)) {
+		return 0
+	}
+	peer, err := url.Parse(m.PeerURLs[0])
 	if err != nil {
-		return noShortage
+		return 0
+	}
+	address := net.JoinHostPort(peer.Hostname(), strconv.Itoa(s.config.Listen.Probe))
+	request, err := http.NewRequestWithContext(ctx, method, "http://"+address+path, nil)
+	if err != nil {
+		return 0
 	}
 	response, err := s.peers.transport.RoundTrip(request) // uses no proxy, and follows no redirect
 	if err != nil {
-		return noShortage
+		return 0
 	}
 	_ = response.Body.Close()
 	return response.StatusCode

@@ -79,7 +79,7 @@ func (s *Server) checkProgress() {
 	case failures > 0 && failures%checksUntilUnready == 0:
 		s.GetLogger().Warn("the member makes no progress", zap.String("cause", string(s.noProgress())),
 			zap.Uint64("applied", s.Server.AppliedIndex()), zap.Uint64("committed", s.Server.CommittedIndex()))
-		if _, err := s.TransferLeadership(context.Background()); err != nil {
+		if err := s.abandonLeadership(); err != nil {
 			s.GetLogger().Warn("leadership stays with a member that makes no progress", zap.Error(err))
 		}
 	}

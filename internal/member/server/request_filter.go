@@ -14,14 +14,19 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// interceptRequest runs the request filter, and serves HashKV behind it. It is one interceptor, because a second one made
-// each get 10% slower (make bench BENCH_ONLY=gateway).
+// interceptRequest runs the request filter, and behind it HashKV and the hold before MoveLeader. It is one interceptor, because a
+// second one made each get 10% slower (make bench BENCH_ONLY=gateway).
 func (s *Server) interceptRequest(ctx context.Context, request any, info *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
-	if _, ok := request.(*etcdserverpb.StatusRequest); ok {
+	switch r := request.(type) {
+	case *etcdserverpb.StatusRequest:
 		_ = grpc.SetHeader(ctx, metadata.Pairs(etcd.QuorateMetadataKey, "true", etcd.RequestTimeMetadataKey, strconv.FormatInt(int64(s.filter.RequestTime()), 10)))
-	}
-	if r, ok := request.(*etcdserverpb.HashKVRequest); ok {
+	case *etcdserverpb.HashKVRequest:
 		return s.filter.ServeUnary(ctx, info.FullMethod, r, func(ctx context.Context, _ any) (any, error) { return s.Scanner.ServeHashKV(ctx, r, next) })
+	case *etcdserverpb.MoveLeaderRequest:
+		return s.filter.ServeUnary(ctx, info.FullMethod, r, func(ctx context.Context, _ any) (any, error) {
+			s.prepareMoveLeader(ctx, etcd.MemberID(r.TargetID))
+			return next(ctx, r)
+		})
 	}
 	return s.filter.ServeUnary(ctx, info.FullMethod, request, next)
 }

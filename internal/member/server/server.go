@@ -184,15 +184,13 @@ const closeGrace = 500 * time.Millisecond
 // CloseClientPort ends all requests of clients. etcd keeps serving its peers and the agent.
 func (s *Server) CloseClientPort() { s.Clients.shutdown(closeGrace) }
 
-// Stop closes the client port and then etcd. It must be called only once.
+// Stop closes the client port and then etcd, without a transfer of the leadership. It must be called only once.
 func (s *Server) Stop() {
 	close(s.Stopped)
 	waitAtMost(s.monitor.done, closeGrace)
 	s.database.close()
 	s.Scanner.Close()
 	s.CloseClientPort()
-	if !s.HasJoined() {
-		s.Server.HardStop() // there is no peer to transfer the leadership to
-	}
+	s.Server.HardStop() // Close would wait up to seven seconds for a successor, which may have stopped too.
 	s.Close()
 }
