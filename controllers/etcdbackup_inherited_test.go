@@ -11,19 +11,15 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/lib/advice"
-	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/resource"
-	"github.com/quorate/quorate/test/cure"
 )
 
 // restoreBackup creates a copy of a complete EtcdBackup as Velero does, and lets its Job find the data.
@@ -84,11 +80,8 @@ func TestInheritedBackup(t *testing.T) {
 	b.wantNoEraseJob()
 	wantNotFound[batchv1.Job](t, client.ObjectKeyFromObject(job))
 
-	adoption := cure.Follow(t, advice.AdoptBackups)
-	status := s.settleSchedule().Status
-	command := adoption.Reached(diagnosis.Read(status.Conditions, status.Diagnoses, v1alpha1.ConditionScheduled)).Command()
-	runCommand(t, command+" --yes") // A user answers the question instead.
-	adoption.Cured(meta.FindStatusCondition(s.settleSchedule().Status.Conditions, v1alpha1.ConditionScheduled).Reason)
+	b.adopt(string(b.backup.UID))
+	s.settleSchedule()
 	b.settleBackup()
 	c := b.wantJobArg(resource.EraseJobName(original.Name), fmt.Sprintf(`"ownerUID":%q`, original.UID))
 	for _, c := range []corev1.Container{c, job.Spec.Template.Spec.Containers[0]} {

@@ -74,13 +74,17 @@ func TestHandoverUnderLoad(t *testing.T) {
 	}
 	w.requireNoFailedWrite(t)
 
-	leader, followers := waitForLeader(t, pods)
-	w = startBusyWriters(t, followers...)
-	w.awaitMoreWrites(t)
-	processes[leader].terminate(t)
-	w.awaitMoreWrites(t)
-	w.requireNoFailedWrite(t)
-	w.requireNoLostWrites(t, followers[0])
+	for range 3 {
+		leader, followers := waitForLeader(t, pods)
+		w = startBusyWriters(t, followers...)
+		w.awaitMoreWrites(t)
+		processes[leader].terminate(t)
+		w.awaitMoreWrites(t)
+		w.requireNoFailedWrite(t)
+		processes[leader] = leader.spawnUntil(memberapi.StateRunning)
+		awaitReady(leader)
+		w.requireNoLostWrites(t, leader)
+	}
 }
 
 // requestHold asks for a hold as a leader does. The format is repeated here, because members of two releases must agree on it.

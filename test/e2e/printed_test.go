@@ -43,6 +43,7 @@ func TestPrintedCommandsCure(t *testing.T) {
 		"moved":         {"copy": (*incident).declareCopy, "store": (*incident).movedStore, "endpoint": (*incident).movedEndpoint},
 		"diverged":      {"archived": (*incident).restoreEachHistory, "present": (*incident).keepPresentHistory, "gone": (*incident).bootstrapEachHistory},
 		"restore":       {"class": (*incident).restoreWithoutClass, "backup": (*incident).restoreWithoutBackup},
+		"inherited":     {"backup": (*incident).inheritedBackup},
 		"ca":            {"alone": (*incident).lostCA, "all": (*incident).lostSecrets},
 	} {
 		t.Run(fault, func(t *testing.T) {

@@ -3,9 +3,11 @@
 package e2e
 
 import (
+	"context"
 	"fmt"
 	"path"
 	"path/filepath"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -67,6 +69,28 @@ func (i *incident) wrongCredentials() {
 	i.run(again.Command())
 	again.Cured(i.waitForBackupCure())
 	set.Cured(i.waitForReason(v1alpha1.KindEtcdBackupStore, "main", v1alpha1.ConditionReady, reason.Writable))
+}
+
+// inheritedBackup lets a scheduled backup come back without its status and UID, as with Velero. Retention deletes it only after the advice.
+func (i *incident) inheritedBackup() {
+	i.startWithStore()
+	b := i.createBackup(recentRunNames("rare", 1)[0], "main", withScheduleLabel("rare")).waitForComplete()
+	eventually(i.t, mediumTimeout, "the annotation has the checksum", func(context.Context) error {
+		if i.read(b.Name, b); !strings.HasSuffix(b.Annotations[v1alpha1.AnnotationStoredAs], b.Status.SHA256) {
+			return fmt.Errorf("the annotations are %v", b.Annotations)
+		}
+		return nil
+	})
+	kubectl(i.t, "-n", i.namespace.name, "delete", "etcdbackup", b.Name)
+	i.create(&v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Name: b.Name, Labels: b.Labels, Annotations: b.Annotations}, Spec: b.Spec})
+	(&backup{i.namespace, b.Name}).waitForComplete()
+	i.apply(scheduleManifest("retention: {keepLast: 1}"))
+	i.waitForBackupCure()
+	m := i.waitForAdviceIn(v1alpha1.KindEtcdBackupSchedule, "rare", v1alpha1.ConditionScheduled, advice.AdoptBackups)
+	adopt := cure.Follow(i.t, advice.AdoptBackups).Reached(m)
+	i.run(adopt.Command())
+	i.waitForDeletion(b)
+	adopt.Cured(i.waitForReason(v1alpha1.KindEtcdBackupSchedule, "rare", v1alpha1.ConditionScheduled, reason.Scheduled))
 }
 
 // movedEndpoint has a Secret with an address at which the store no longer is.

@@ -66,7 +66,7 @@ func NetworkPolicy(in Inputs) *networkingv1.NetworkPolicy {
 		},
 	}
 	if in.Cluster.Spec.NetworkPolicy.Egress == v1alpha1.EgressRestricted {
-		allowEgress(&policy.Spec, in.Cluster.Name, names.PortPeer, names.PortMetrics) // Members ask each other for their free space.
+		allowEgress(&policy.Spec, in.Cluster.Name, names.PortPeer, names.PortMetrics) // Members ask each other for free space and holds.
 	}
 	return setAppliedHash(policy)
 }
