@@ -123,8 +123,15 @@ func TestVolumesOutliveAPowerCutAndGrow(t *testing.T) {
 	r.runCLI("up", "--nodes", "1")
 	r.deployEtcd()
 	r.etcdctl("put", "k", "kept")
+	control := filepath.Join(r.kubectl("get", "pv", "-o", "jsonpath={.items[0].spec.local.path}"), "control")
+	if err := os.WriteFile(control, []byte("never synced"), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	r.runCLI("stop-node", "node-1")
 	r.runCLI("start-node", "node-1")
+	if content, _ := os.ReadFile(control); string(content) == "never synced" {
+		t.Error("a file that was never synced has survived the power cut")
+	}
 	r.waitForOutput("1", "get", "statefulset", "etcd", "-o", "jsonpath={.status.readyReplicas}")
 	r.waitForOutput("kept", "exec", "etcd-0", "--", "/etcdctl", "--endpoints=http://etcd:2379", "get", "k", "--print-value-only")
 	r.kubectl("patch", "pvc", "data-etcd-0", "-p", `{"spec":{"resources":{"requests":{"storage":"600Mi"}}}}`)

@@ -9,6 +9,15 @@ import (
 	"time"
 )
 
+// Freeze suspends every process in a cgroup and its descendants, until Kill.
+func Freeze(group string) error {
+	trees, err := activeHierarchies()
+	for _, h := range trees {
+		setFrozen(h, group, true)
+	}
+	return err
+}
+
 // Kill kills every process in a cgroup and its descendants, and returns when they are empty. To simulate a power
 // failure it freezes the cgroup first, so that no process can react to the death of another.
 func Kill(ctx context.Context, group string) error {

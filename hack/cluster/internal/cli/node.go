@@ -27,7 +27,7 @@ func newNodeCommand(o *options, use, short string, run func(ctx context.Context,
 }
 
 func newStopNodeCommand(o *options) *cobra.Command {
-	return newNodeCommand(o, "stop-node", "Power a node off: all on it ends at once, its volumes stay", cluster.StopNode)
+	return newNodeCommand(o, "stop-node", "Cut a node's power: its processes end at once, and its volumes lose what is not synced", cluster.StopNode)
 }
 
 func newStartNodeCommand(o *options) *cobra.Command {

@@ -14,14 +14,14 @@ import (
 )
 
 // StopNode simulates a power failure: all processes of the node are killed at once, and the node becomes unreachable.
-// Its volumes are kept.
+// Its volumes keep only what was synced.
 func StopNode(ctx context.Context, l state.Layout, name string, out io.Writer) error {
 	return withNode(ctx, l, name, func(c *state.Cluster, n *state.Node) error {
 		n.Stopped, n.Partitioned = true, false
 		if err := l.Save(c); err != nil {
 			return err
 		}
-		if err := node.PowerOff(ctx, l.ForNode(*n)); err != nil {
+		if err := node.CutPower(ctx, l.ForNode(*n)); err != nil {
 			return err
 		}
 		fmt.Fprintf(out, "%s is off\n", name)

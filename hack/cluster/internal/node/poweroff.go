@@ -15,6 +15,18 @@ import (
 	"github.com/quorate/quorate/hack/cluster/internal/storage"
 )
 
+// CutPower is PowerOff, and the node's volumes also lose all that was not synced. The processes are frozen first, so that none
+// sees its disk fail. The volumes are mounted again afterwards, so that tests can inspect them.
+func CutPower(ctx context.Context, l state.NodeLayout) error {
+	if err := cgroup.Freeze(l.Cgroup()); err != nil {
+		return err
+	}
+	if err := errors.Join(storage.CutPower(ctx, l.VolumesDir()), PowerOff(ctx, l)); err != nil {
+		return err
+	}
+	return storage.RestorePower(ctx, l.VolumesDir())
+}
+
 // PowerOff kills all processes of the node at once and deletes its network namespace, so that its addresses become
 // unreachable. The node's volumes and persistent files are kept.
 func PowerOff(ctx context.Context, l state.NodeLayout) error {
