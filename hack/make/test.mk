@@ -31,7 +31,7 @@ test-ci: ## Run CI's additional stages: linters, slow tests, API tests, simulato
 .PHONY: test-all
 test-all: ## Run every stage at full length; needs root
 	@$(call run_stages,test-programs lint test-simulator test-race test-unit test-fleet test-page test-demo test-embedded test-embedded-nodes \
-		test-robustness test-move test-applications \
+		test-robustness test-move test-applications test-power-cuts \
 		"test-docs e2e-serial | test-api test-api-oldest test-manifests test-stores test-kubernetes-storage test-lines test-release" e2e-parallel)
 
 # Binaries that concurrent stages would otherwise build or install twice.
@@ -134,6 +134,15 @@ test-stores: $(gotestsum) store-servers ## Run the stores' tests against real se
 .PHONY: test-kubernetes-storage
 test-kubernetes-storage: $(gotestsum) ## Run the tests of Kubernetes' storage layer against real members; to select tests: RUN=user/TestWatch
 	@$(GOTEST) -tags $(base_tags),kubernetes -count=1 -timeout 30m -parallel 4 -run 'TestKubernetesStorage/$(RUN)' ./test/kubernetes
+
+# In a mount namespace of its own, even a test that is killed leaves no mount and no loop device.
+.PHONY: test-power-cuts
+test-power-cuts: $(gotestsum) ## Cut the power of a disk inside the operations that write files; needs root; to select tests: RUN=restore_on_xfs
+	@: $(if $(filter 0,$(shell id -u)),,$(error test-power-cuts needs root, to mount loop devices))
+	@GOWORK=off go -C hack/cluster run ./cmd/machine -filesystems
+	@go build -o dist/power-cuts/backup ./cmd/backup
+	@$(throughput) MEMBER_TEST_BACKUP="$(CURDIR)/dist/power-cuts/backup" \
+		$(GOTEST) -exec 'unshare --mount --propagation slave' -tags $(base_tags),powercuts -count=1 -timeout 30m -run 'TestPowerCuts/$(RUN)' ./internal/member
 
 # The last step takes one cluster through all etcd minor versions. Each member runs as a process of that version's test binary.
 .PHONY: test-lines

@@ -30,6 +30,7 @@ type starter struct {
 type (
 	Command struct {
 		Path    string
+		Args    []string
 		Env     []string
 		Unshare bool // run in new user and mount namespaces
 	}
@@ -40,7 +41,7 @@ type (
 )
 
 func (s *starter) Start(command Command, pid *int) error {
-	cmd := exec.Command(command.Path)
+	cmd := exec.Command(command.Path, command.Args...)
 	cmd.Env, cmd.Stdout, cmd.Stderr = command.Env, &bytes.Buffer{}, &bytes.Buffer{}
 	if command.Unshare {
 		cmd.SysProcAttr = &syscall.SysProcAttr{

@@ -82,7 +82,7 @@ func TestRestoreKilledAtEachChange(t *testing.T) {
 	s := newSnapshot(t)
 	file := s.writeFile(t)
 	sweepByNumber(t, 6, func(t *testing.T, n int) bool {
-		killedAt := killAndResumeRestore(t, s, file, killSpec{ChangeNumber: n}, 1+n%17)
+		_, killedAt := killAndResumeRestore(t, s, file, killSpec{ChangeNumber: n}, 1+n%17)
 		return !strings.Contains(killedAt, " data/") // from here on, etcd is running and changes its own data
 	})
 	// A sweep by number can miss a change, because the number of bbolt's writes varies. The important changes are
@@ -98,19 +98,19 @@ func TestRestoreKilledAtEachChange(t *testing.T) {
 }
 
 // killAndResumeRestore kills a restore at first, kills the retry at change number second, and then completes the restore.
-func killAndResumeRestore(t *testing.T, s testSnapshot, file string, first killSpec, second int) (killedAt string) {
+func killAndResumeRestore(t *testing.T, s testSnapshot, file string, first killSpec, second int) (p *pod, killedAt string) {
 	t.Helper()
-	p := newPod(t, newClusterCAs(t), "demo-0")
+	p = newPod(t, newClusterCAs(t), "demo-0", first.configure)
 	options := s.restoreOptions()
 	variable := encodeEnv(t, restoreEnv, restoreSpec{
 		Config: p.config, File: file, Request: s.request(""),
 		Authorize: memberapi.AuthorizeRequest{Token: "token", Members: []memberapi.Peer{p.peer()}, Restore: options.Restore, Origin: options.Origin},
 	})
-	if killedAt = p.runAndKill(variable, first); killedAt == "" {
+	if killedAt = p.runAndKill(variable, first); killedAt == "" && !first.PowerCut {
 		t.Fatalf("it ended before change %d%s", first.ChangeNumber, first.ChangePrefix)
 	}
 	checkVolumeAfterKill(t, p, killedAt)
-	if secondKill := p.runAndKill(variable, killSpec{ChangeNumber: second}); secondKill != "" {
+	if secondKill := p.runAndKill(variable, first.atChange(second)); secondKill != "" {
 		checkVolumeAfterKill(t, p, killedAt+", then "+secondKill)
 	}
 	must(t, volume.RemoveDurable(p.layout().CrashesFile())) // other tests cover the crash limit
@@ -130,7 +130,7 @@ func killAndResumeRestore(t *testing.T, s testSnapshot, file string, first killS
 			t.Errorf("killed at %s: %s is still there", killedAt, leftover)
 		}
 	}
-	return killedAt
+	return p, killedAt
 }
 
 var stagedName = regexp.MustCompile(`snapshot-([0-9a-f]{64})\.db$`)

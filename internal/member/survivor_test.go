@@ -232,8 +232,7 @@ func TestLearnerCannotBeSurvivor(t *testing.T) {
 // change. The next start must complete the recovery without losing a write.
 func TestSurviveKilledAtEachChange(t *testing.T) {
 	t.Parallel()
-	pods, load := newCrashedCluster(t)
-	survivor := &crashedMember{pods[0], pods[0].authorization(), volume.ScanWAL(pods[0].layout().WALDir()), load, hashData(t, pods[0].layout().EtcdDir())}
+	survivor := newCrashedMember(t, true)
 	sweepByNumber(t, 24, func(t *testing.T, n int) bool { return survivor.killAndResume(t, killSpec{ChangeNumber: n}, 1+n%23) })
 	sweepByName(t, []string{
 		"create starts.json.tmp", "write bootstrap/replay/data/member/snap/db", "write bootstrap/replay/data/member/wal", "link bootstrap/data/member/snap/db",
@@ -249,8 +248,7 @@ func TestSurviveKilledAtEachChange(t *testing.T) {
 // TestSurviveInPlaceKilledAtEachChange is TestSurviveKilledAtEachChange on a volume without room for a copy.
 func TestSurviveInPlaceKilledAtEachChange(t *testing.T) {
 	t.Parallel()
-	pods, load := newCrashedCluster(t)
-	survivor := &crashedMember{pod: pods[0], authorization: pods[0].authorization(), log: volume.ScanWAL(pods[0].layout().WALDir()), load: load}
+	survivor := newCrashedMember(t, false)
 	sweepByNumber(t, 24, func(t *testing.T, n int) bool { return survivor.killAndResume(t, killSpec{ChangeNumber: n}, 1+n%23) })
 	sweepByName(t, []string{
 		"rename bootstrap/data", "write data/member/snap/db", "rename volume.json.tmp", "link bootstrap/replay/data/member/snap/db",
@@ -271,11 +269,33 @@ type crashedMember struct {
 	checksums     map[string]string // of the data, which must not change; nil leaves no room for a copy
 }
 
+func newCrashedMember(t *testing.T, hasRoomForCopy bool) *crashedMember {
+	t.Helper()
+	pods, load := newCrashedCluster(t)
+	c := &crashedMember{pod: pods[0], authorization: pods[0].authorization(), log: volume.ScanWAL(pods[0].layout().WALDir()), load: load}
+	if hasRoomForCopy {
+		c.checksums = hashData(t, c.layout().EtcdDir())
+	}
+	return c
+}
+
+// checkOldData checks that the data of the old cluster is unchanged on the volume of p, unless it is converted in place.
+func (c *crashedMember) checkOldData(t *testing.T, p *pod, killedAt string) {
+	t.Helper()
+	oldData := p.layout().OldDataDir(c.authorization.ClusterID)
+	if _, err := os.Stat(oldData); err != nil {
+		oldData = p.layout().EtcdDir()
+	}
+	if c.checksums != nil && !maps.Equal(hashData(t, oldData), c.checksums) {
+		t.Errorf("killed at %s: the old data has changed before the new cluster serves", killedAt)
+	}
+}
+
 // killAndResume forces a new cluster on a copy of the volume, kills that twice, and then completes it. It returns
 // false if the recovery was complete before the first kill.
 func (c *crashedMember) killAndResume(t *testing.T, first killSpec, second int) bool {
 	t.Helper()
-	p := newPod(t, c.cas, string(c.config.Name), withSettings(c.config.Options...))
+	p := newPod(t, c.cas, string(c.config.Name), withSettings(c.config.Options...), first.configure)
 	must(t, os.CopyFS(p.config.Dir, os.DirFS(c.config.Dir)))
 	record := volume.Record{ID: testVolumeID, Owner: volume.HostOf(p.config.PeerURL),
 		Authorization: &c.authorization, HadData: true, Halted: "lost",
@@ -291,18 +311,15 @@ func (c *crashedMember) killAndResume(t *testing.T, first killSpec, second int) 
 	afterKill, err := volume.ReadRecord(p.layout())
 	must(t, err)
 	isWriteOfServer := strings.Contains(killedAt, " data") || strings.Contains(killedAt, " comparisons.json")
-	if killedAt == "" || afterKill.Survived == "lost" && isWriteOfServer {
+	interrupted, isCommitted := killedAt != "", afterKill.Survived == "lost"
+	if !first.PowerCut && (!interrupted || isCommitted && isWriteOfServer) { // a power cut can also damage a complete recovery
 		return false
 	}
-	oldData := p.layout().OldDataDir(c.authorization.ClusterID)
-	if _, err := os.Stat(oldData); err != nil {
-		oldData = p.layout().EtcdDir()
-	}
-	if c.checksums != nil && !maps.Equal(hashData(t, oldData), c.checksums) {
-		t.Errorf("killed at %s: the old data has changed before the new cluster serves", killedAt)
+	if !first.PowerCut || !isCommitted {
+		c.checkOldData(t, p, killedAt)
 	}
 	must(t, volume.RemoveDurable(p.layout().CrashesFile())) // other tests cover the crash limit
-	if secondKill := p.runAndKill(variable, killSpec{ChangeNumber: second}); secondKill != "" {
+	if secondKill := p.runAndKill(variable, first.atChange(second)); secondKill != "" {
 		killedAt += ", then " + secondKill
 	}
 	must(t, volume.RemoveDurable(p.layout().CrashesFile()))
@@ -321,5 +338,5 @@ func (c *crashedMember) killAndResume(t *testing.T, first killSpec, second int) 
 	}
 	p.awaitNoLeftovers()
 	must(t, p.stop())
-	return true
+	return interrupted
 }

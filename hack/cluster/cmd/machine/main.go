@@ -6,6 +6,7 @@
 //	machine -node        only install Node.js and npm, for building that page
 //	machine -prometheus  only install Prometheus, for the tests of the alerts and the dashboard
 //	machine -patroni     only install PostgreSQL, Patroni and a Python client of etcd, for the client tests
+//	machine -filesystems only install the tools for XFS and ext4, for the tests of power cuts
 package main
 
 import (
@@ -38,6 +39,8 @@ func run(ctx context.Context, arg string) error {
 		return host.InstallPrometheus(ctx, os.Stdout)
 	case "-patroni":
 		return host.InstallPatroni(ctx, os.Stdout)
+	case "-filesystems":
+		return host.InstallFileSystemTools(ctx, os.Stdout)
 	}
 	if err := host.Check(); err != nil {
 		return err

@@ -37,6 +37,16 @@ func InstallPrometheus(ctx context.Context, out io.Writer) error {
 	return nil
 }
 
+// InstallFileSystemTools installs the programs that format XFS and ext4 if they are missing. The tests of power cuts need them.
+func InstallFileSystemTools(ctx context.Context, out io.Writer) error {
+	for _, name := range []string{"mkfs.xfs", "mkfs.ext4"} {
+		if _, err := exec.LookPath(name); err != nil {
+			return installPackages(ctx, out, []string{"xfsprogs", "e2fsprogs"})
+		}
+	}
+	return nil
+}
+
 // InstallPatroni installs PostgreSQL, Patroni and a Python client of etcd if they are missing. The client tests need them.
 func InstallPatroni(ctx context.Context, out io.Writer) error {
 	var missing []string
