@@ -24,6 +24,7 @@ func TestFullStop(t *testing.T) {
 	s.apply(s.storeManifest("main", protectedByKeys), scheduleManifest("archive: {interval: 1m}"))
 	s.createReadyCluster(s.name, 3, withStore("main"))
 	s.waitForHealthy("archives every write")
+	s.writeKeys("saved", 10)
 	saved := s.backUp("saved")
 
 	s.stopAllUnderLoad(func() { s.update(withHibernated(true)) })
