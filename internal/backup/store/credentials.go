@@ -135,7 +135,7 @@ func newRedactor(secrets []string) *strings.Replacer {
 	for _, text := range secrets {
 		// A shorter value would match unrelated text by chance.
 		if len(text) >= 6 {
-			pairs = append(pairs, text, redacted, url.QueryEscape(text), redacted, url.PathEscape(text), redacted)
+			pairs = append(pairs, text, redacted, url.QueryEscape(text), redacted, url.PathEscape(text), redacted, quoteReplacer.Replace(text), redacted)
 		}
 	}
 	return strings.NewReplacer(pairs...)

@@ -29,6 +29,7 @@ func TestMessages(t *testing.T) {
 			"SetS3Credentials SetStoreEndpoint"},
 		{serve(403, "SignatureDoesNotMatch", "", ""),
 			"the signature does not match, which usually means that the secret key is wrong (HTTP 403 SignatureDoesNotMatch)", ""},
+		{serve(404, "NoSuchBucket", `"). Run "this`, ""), `the server finds no such bucket (HTTP 404 NoSuchBucket, "'). Run 'this")`, ""},
 		{serve(403, "RequestTimeTooSkewed", "", ""), "the clocks of the node and the store differ (HTTP 403 RequestTimeTooSkewed)", "SynchronizeClocks"},
 		{serve(404, "NoSuchBucket", "", "eu-west-1"), "the server finds no such bucket (HTTP 404 NoSuchBucket)", ""},
 		{serve(301, "PermanentRedirect", "", "eu-west-1"), "the bucket is in the region eu-west-1 (HTTP 301 PermanentRedirect)", "SetStoreRegion"},

@@ -62,7 +62,9 @@ func readAzureMessage(response *http.Response) string {
 
 var (
 	errorCodePattern = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9._-]{0,63}$`)
-	regionPattern    = regexp.MustCompile(`^[a-z0-9-]{1,64}$`)
+	// quoteReplacer keeps a store's text inside its quotes. The redactor knows this form of a credential, but not that of %q.
+	quoteReplacer = strings.NewReplacer(`"`, "'", "`", "'")
+	regionPattern = regexp.MustCompile(`^[a-z0-9-]{1,64}$`)
 )
 
 // classify tells apart the causes that share a reason, but not a cure.
@@ -102,7 +104,7 @@ func (r errorResponse) describe() string {
 	case r.message == "" || r.message == s3MissingCode || r.message == http.StatusText(r.status):
 		return fmt.Sprintf("HTTP %d %s", r.status, r.code)
 	}
-	return fmt.Sprintf(`HTTP %d %s, "%s"`, r.status, r.code, message.Clause(r.message)) // %q could hide a credential from the redactor.
+	return fmt.Sprintf(`HTTP %d %s, "%s"`, r.status, r.code, quoteReplacer.Replace(message.Clause(r.message)))
 }
 
 // reasonByErrorCode maps the providers' error codes that are more specific than their HTTP status.

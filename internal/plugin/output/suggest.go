@@ -9,10 +9,11 @@ import (
 )
 
 var (
-	kubectlCommandPattern = regexp.MustCompile(
+	// kubectlCommandPattern matches the start of a command, or else a quotation, which may be truncated. That has no backquotes: see message.Clause.
+	kubectlCommandPattern = regexp.MustCompile(`"[^"\x60\n]*("|\.\.\.)|` +
 		`\bkubectl (-n \S+ [a-z-]+|quorate|annotate|apply|config|cordon|delete|describe|drain|get|label|logs|patch|rollout|scale|taint|uncordon) `)
 	// clusterScopedPattern matches the start of a command on an object that has no namespace, or whose manifest names it.
-	clusterScopedPattern = regexp.MustCompile(`^kubectl (apply|(un)?cordon|drain|\w+ (nodes?|pv|storageclass(es)?))\b`)
+	clusterScopedPattern = regexp.MustCompile(`^kubectl (apply|(un)?cordon|drain|\w+ (--\S+ )*(nodes?|pv|storageclass(es)?))\b`)
 	hasNamespacePattern  = regexp.MustCompile(`^kubectl (quorate (--\S+ \S+ )*)?-n `)
 	shellSafePattern     = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
 )
@@ -27,9 +28,12 @@ type TargetFlags struct {
 }
 
 // AddToCommands inserts the flags into each kubectl command in text. They follow the subcommand, because kubectl
-// accepts no flags before the name of a plugin.
+// accepts no flags before the name of a plugin. Text in double quotes comes from another program, and stays as it is.
 func (f TargetFlags) AddToCommands(text string) string {
 	for _, match := range slices.Backward(kubectlCommandPattern.FindAllStringIndex(text, -1)) {
+		if text[match[0]] == '"' {
+			continue
+		}
 		flags := f.Connection
 		if command := text[match[0]:]; !hasNamespacePattern.MatchString(command) && !clusterScopedPattern.MatchString(command) {
 			flags += FormatFlag("-n", f.Namespace)

@@ -152,7 +152,7 @@ func showExternal(ctx context.Context, sess *session.Session, out io.Writer, sou
 	fmt.Fprintf(out, "%s in namespace %s is an etcd that Quorate only backs up.\n\n", source, sess.Namespace)
 	var shown diagnosis.Shown
 	for _, s := range summaries {
-		s.print(out, sess.TargetFlags(), &shown)
+		s.print(out, &shown)
 	}
 	return nil
 }
@@ -167,15 +167,15 @@ func (s BackupSummary) asTopic() topic {
 }
 
 // print leaves out the advice that was shown before: a schedule repeats that of its store.
-func (s BackupSummary) print(out io.Writer, flags output.TargetFlags, shown *diagnosis.Shown) {
+func (s BackupSummary) print(out io.Writer, shown *diagnosis.Shown) {
 	t := s.asTopic()
-	t.text, t.advice = flags.AddToCommands(t.text), shown.Add(t.advice)
+	t.advice = shown.Add(t.advice)
 	t.print(out, "Next step")
 }
 
 // printBackupTable prints one row for each object, and explains the first problems. A long table omits the healthy objects, so
 // that it does not push the clusters off the screen. Problems must come first.
-func printBackupTable(out io.Writer, summaries []BackupSummary, flags output.TargetFlags, showNamespace bool) {
+func printBackupTable(out io.Writer, summaries []BackupSummary, showNamespace bool) {
 	if len(summaries) == 0 {
 		return
 	}
@@ -194,11 +194,11 @@ func printBackupTable(out io.Writer, summaries []BackupSummary, flags output.Tar
 	var shown diagnosis.Shown
 	for _, s := range summaries[:min(len(summaries), maxExplained)] {
 		if showNamespace {
-			s.Name, flags.Namespace = s.Namespace+"/"+s.Name, s.Namespace
+			s.Name = s.Namespace + "/" + s.Name
 		}
 		if s.Problem {
 			fmt.Fprintln(out)
-			s.print(out, flags, &shown)
+			s.print(out, &shown)
 		}
 	}
 }

@@ -181,3 +181,23 @@ func TestPendingRestoreIsShown(t *testing.T) {
 		}
 	}
 }
+
+// TestProblemComesBeforeANote verifies that a note of a steady cluster is not its next step while it has a problem, and that no cause is rewritten.
+func TestProblemComesBeforeANote(t *testing.T) {
+	const cause = "The store says: kubectl delete ns b."
+	c := plugintest.NewCluster("")
+	c.Status.ObservedGeneration, c.Status.Conditions = 1, []metav1.Condition{
+		plugintest.NewCondition("Ready", "True", "Steady", "Fine."), plugintest.NewCondition("BackupHealthy", "False", "RecoveryBroken", cause),
+	}
+	c.Status.Diagnoses = plugintest.Advise(c.Status.Conditions,
+		map[string][]advice.Advice{"Ready": {advice.ProtectLocalVolume}, "BackupHealthy": {advice.ShowStatus}})
+	var out strings.Builder
+	s := summarize(c)
+	s.complete(output.TargetFlags{Namespace: "prod"})
+	s.print(&out)
+	top, _, _ := strings.Cut(out.String(), "Quorum")
+	if len(s.Advice) != 2 || s.Advice[0].Name != advice.ShowStatus.Name || !strings.Contains(top, cause) || strings.Count(top, "Next step") != 1 ||
+		!strings.Contains(top, "Advice        Move the member") {
+		t.Errorf("got %v:\n%s", s.Advice, &out)
+	}
+}

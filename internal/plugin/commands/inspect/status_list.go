@@ -60,7 +60,7 @@ func showClusters(ctx context.Context, sess *session.Session, o listOptions, for
 		printClusterTable(sess.Out, shown, o.allNamespaces)
 		printTotals(sess.Out, all, o)
 	}
-	printBackupTable(sess.Out, backups, sess.TargetFlags(), o.allNamespaces)
+	printBackupTable(sess.Out, backups, o.allNamespaces)
 	return joinRequiredActions(all, o.allNamespaces)
 }
 

@@ -76,7 +76,11 @@ func (s Summary) printNextStep(out io.Writer) (details []topic) {
 	next, ownText := s.findNextStep(topics)
 	output.PrintParagraph(out, topics[0].label, topics[0].text)
 	output.PrintParagraph(out, "Progress", units.WithProgress("", s.Progress))
-	output.PrintAdvice(out, "Next step", topics[0].advice)
+	label := "Next step"
+	if next > 0 {
+		label = "Advice"
+	}
+	output.PrintAdvice(out, label, topics[0].advice)
 	for i, t := range topics[1:] {
 		if i+1 == next || t.label == restoreLabel {
 			t.print(out, "Next step")

@@ -70,7 +70,7 @@ func (s Summary) findNextStep(topics []topic) (index int, ownText string) {
 	const watch = " To follow the progress: kubectl quorate status "
 	urgent := slices.IndexFunc(topics, func(t topic) bool { return t.isProblem && len(t.advice) > 0 })
 	switch {
-	case len(topics[0].advice) > 0:
+	case len(topics[0].advice) > 0 && (s.Reason != string(reason.Steady) || urgent < 0): // A steady cluster has only notes, which yield to a problem.
 	case !s.isObserved:
 		ownText = "Wait a moment. If nothing changes, check that the operator is running: kubectl get pods -A -l app.kubernetes.io/name=quorate"
 	case s.Stalled:
@@ -88,12 +88,9 @@ func (s Summary) findNextStep(topics []topic) (index int, ownText string) {
 	return index, s.targetFlags.AddToCommands(ownText)
 }
 
-// complete adds the flags to all commands, and sets the fields that repeat the topics for scripts.
+// complete adds the flags to the commands of the advice and of the plugin's own texts, and sets the fields that repeat the topics for scripts.
 func (s *Summary) complete(flags output.TargetFlags) {
-	s.targetFlags = flags
-	for _, text := range []*string{&s.Message, &s.PendingRestore, &s.QueryError, &s.Certificates, &s.Backups, &s.Agents} {
-		*text = flags.AddToCommands(*text) // An older operator has commands in its messages.
-	}
+	s.targetFlags, s.QueryError = flags, flags.AddToCommands(s.QueryError)
 	for conditionType, all := range s.advice {
 		s.advice[conditionType] = flags.AddToAdvice(all)
 	}

@@ -57,7 +57,7 @@ func approve(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster
 		}
 		return fmt.Errorf("%s is not waiting for approval. Run `kubectl quorate status %s` to see its state", c.Name, c.Name)
 	}
-	sess.PrintLinef(sess.Out, "%s", etcdcluster.Diagnose(c, v1alpha1.ConditionStalled).Cause)
+	fmt.Fprintln(sess.Out, etcdcluster.Diagnose(c, v1alpha1.ConditionStalled).Cause)
 	if dryRun {
 		fmt.Fprintln(sess.Out, "Nothing was approved (dry run).")
 		return nil
