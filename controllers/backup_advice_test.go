@@ -158,6 +158,12 @@ func TestScheduleAdvice(t *testing.T) {
 		{cure: cure.Follow(t, advice.RenameStoreSecretKey), cause: setKey("endpiont", "https://s3.example"), values: []string{"NEW_NAME", "endpoint"}},
 		{cure: cure.Follow(t, advice.RemoveStoreSecretKey), cause: setKey("comment", "x")},
 		{cure: cure.Follow(t, advice.AddStoreCredentials), cause: useSecret(""), follow: useSecret("s3")},
+		{cure: cure.Follow(t, advice.CorrectSecretName), cause: useSecret("typo"), values: []string{"SECRET", "s3"}},
+		{cure: cure.Follow(t, advice.CorrectStoreName), cause: edit(func(s *spec) { s.StoreName = "typo" }), values: []string{"STORE", mainStore}},
+		{cure: cure.Follow(t, advice.CorrectStoreName), values: []string{"STORE", mainStore}, cause: func() {
+			edit(func(s *spec) { s.StoreName = "" })()
+			s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.StoreName = "typo" })
+		}},
 		{cure: cure.Follow(t, advice.ResumeSchedule), cause: edit(func(s *spec) { s.Suspend = true })},
 		{cure: cure.Follow(t, advice.CorrectSchedule), cause: edit(func(s *spec) { s.TimeZone = "Europe/Atlantis" }), values: []string{"ZONE", "UTC"}},
 		{cure: cure.Follow(t, advice.CorrectSchedule), cause: edit(func(s *spec) { s.Schedule = "0 0 31 2 *" }), values: []string{"CRON", "0 * * * *"}},

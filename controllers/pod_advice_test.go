@@ -22,6 +22,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
 	builders "github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/test/cure"
 )
@@ -325,5 +326,22 @@ func TestActionAdviceCures(t *testing.T) {
 		runCommand(t, tc.cure.Reached(s.readActionFailure(tc.action)).Command())
 		tc.cure.Cured(s.runUntilSteady())
 		s.mustRunAction(tc.action)
+	}
+}
+
+// TestMissingPodReferenceAdvice verifies the advice for the real errors with which the API server rejects a validation pod.
+func TestMissingPodReferenceAdvice(t *testing.T) {
+	t.Parallel()
+	s := newStoppedMember(t, "")
+	for field, misspell := range map[string]func(*corev1.PodSpec){
+		"priorityClassName": func(p *corev1.PodSpec) { p.PriorityClassName = "typo" },
+		"runtimeClassName":  func(p *corev1.PodSpec) { p.RuntimeClassName = new("typo") },
+	} {
+		pod := newMemberPod(t, s.cluster, 0)
+		misspell(&pod.Spec)
+		failure := classifyActionError(apiServer.Create(t.Context(), pod, client.DryRunAll))
+		if _, got := decision.ClassifyRejection(failure); got != advice.RemovePodSetting.With("field", field) {
+			t.Errorf("%s gets the advice: %s", failure.Message, got)
+		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/observe/classify"
@@ -58,6 +59,8 @@ func classifyActionError(err error) state.Failure {
 	failure := classify.APIError(sanitizeError(err))
 	if advised, ok := errors.AsType[act.AdvisedError](err); ok {
 		failure.Advice = advised.Advice
+	} else if field := classify.MissingPodReference(failure.Message); field != "" { // The operator creates pods only from spec.podTemplate.
+		failure.Advice = advice.RemovePodSetting.With("field", field)
 	}
 	return failure
 }

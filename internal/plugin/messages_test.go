@@ -37,7 +37,7 @@ func TestMessagesNameWhatExists(t *testing.T) {
 		fieldPattern   = regexp.MustCompile(`(?:^|[^.\w])((?:spec|status)(?:\.[a-z]\w*)+)`)
 		editPattern    = regexp.MustCompile("(?i)\\b(?:set|correct|change|fix|raise|lower|remove) `?(spec[.\\w]*\\w)")
 		// These words show that the edit is made in an object that allows it.
-		otherObjectPattern = regexp.MustCompile(`(new|another) Etcd[A-Z]|spec.storeName of the EtcdCluster`)
+		otherObjectPattern = regexp.MustCompile(`(new|another) Etcd[A-Z]|spec.storeName of the EtcdCluster|misspelled, set .* in KIND NAME`)
 	)
 	root, immutable := newRootCommand(session.New(genericiooptions.IOStreams{})), readImmutableFields(t)
 	kinds := []any{
@@ -75,7 +75,11 @@ func TestMessagesNameWhatExists(t *testing.T) {
 func TestAdviceCommands(t *testing.T) {
 	flags := output.TargetFlags{Connection: output.FormatFlag("--context", "c"), Namespace: "prod"}
 	for _, a := range advice.Catalog() {
-		command := flags.AddToCommands(a.In(advice.Scope{Namespace: "prod", Cluster: "demo"}).Command)
+		printed := a.In(advice.Scope{Namespace: "prod", Cluster: "demo"}).Command
+		command := flags.AddToCommands(printed)
+		if strings.Count(command, " -n ") != strings.Count(printed, " -n ") {
+			t.Errorf("%s has got a namespace: %s", a.Name, command)
+		}
 		for _, call := range strings.Split(command, "kubectl ")[1:] {
 			call, _, _ = strings.Cut(regexp.MustCompile(` (&&|\||>) `).Split(call, 2)[0], " -- ")
 			if strings.Count(call, "--context c ") != 1 || strings.Count(" "+call, " -n ") > 1 {

@@ -91,7 +91,7 @@ func (f *fixture) requireBothHistories(end int64, archived map[string]string) {
 	f.requireRestores(backupformat.Selection{NewCluster: selection.NewCluster, Name: "prod/demo/" + choices[2]}, 0)
 
 	recovery, err := reader.CheckRecovery(t.Context(), selection, &backupformat.Manifest{Timeline: f.Timeline})
-	if err != nil || !slices.Equal(recovery.Advice, []string{advice.RestoreArchivedHistory.Name, advice.KeepPresentHistory.Name}) {
+	if err != nil || recovery.Histories == nil || !slices.Equal(recovery.Advice, []string{advice.RestoreArchivedHistory.Name, advice.KeepPresentHistory.Name}) {
 		t.Errorf("the check of the running cluster's recovery has found %+v: %v", recovery, err)
 	}
 }

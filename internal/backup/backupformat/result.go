@@ -70,9 +70,10 @@ type Recovery struct {
 	Backup string `json:"backup,omitempty"`
 	// Problem explains why a recovery would stop, or would not take the newest backup of the running cluster.
 	Problem string `json:"problem,omitempty"`
-	// Reason and Advice belong to Problem, as those of a Result belong to its Message.
-	Reason Reason   `json:"reason,omitempty"`
-	Advice []string `json:"advice,omitempty"`
+	// Reason, Advice and Histories belong to Problem, as those of a Result belong to its Message.
+	Reason    Reason   `json:"reason,omitempty"`
+	Advice    []string `json:"advice,omitempty"`
+	Histories *Point   `json:"histories,omitempty"`
 	// Point is the state that the archive after Backup would reach, or nil if only Backup would be restored.
 	Point *Point `json:"point,omitempty"`
 	// Fork is set if Point is in a timeline that has no backup, and that the catalog therefore lacks.
@@ -104,7 +105,7 @@ func (r Result) Encode() []byte {
 	r.Message, r.Warning = truncateMessage(r.Message), truncateMessage(r.Warning)
 	if r.Recovery != nil {
 		r.Recovery = new(*r.Recovery)
-		r.Recovery.Problem, r.Recovery.Fork = truncateMessage(r.Recovery.Problem), nil // Only the plugin shows a fork.
+		r.Recovery.Problem, r.Recovery.Fork, r.Recovery.Histories = truncateMessage(r.Recovery.Problem), nil, nil // Only the plugin shows them.
 	}
 	if r.Manifest != nil && r.Manifest.Encryption != nil {
 		m := *r.Manifest

@@ -29,6 +29,8 @@ func TestAdvise(t *testing.T) {
 		{bucket, cluster, backupformat.BadCredentials, "", "SetS3Credentials"},
 		{bucket, cluster, backupformat.BadCredentials, "SynchronizeClocks", "SynchronizeClocks"},
 		{bucket, cluster, backupformat.BadCredentials, "DeleteForeignJob Wake $(reboot)", ""},
+		{bucket, cluster, backupformat.WrongBucket, "", "CreateBucket"},
+		{bucket, restore, backupformat.Damaged, "ExcludeFromRestore RestoreOtherHistory", "ExcludeFromRestore RestoreOtherHistory"},
 		{bucket, cluster, "OfALaterRelease", "", ""},
 		{identity, cluster, backupformat.NoIdentity, "", "GrantCloudIdentity AddStoreSecret"},
 		{volume, cluster, backupformat.AccessDenied, "", "GrantVolumeAccess"},

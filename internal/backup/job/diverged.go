@@ -101,7 +101,8 @@ func (e *historiesError) withAdvice() error {
 }
 
 // explainContradiction names both histories if only the merge has shown that its base is diverged.
-func explainContradiction(err error, base backupformat.Manifest) error {
+func explainContradiction(err error, base backupformat.Manifest, isBootstrap bool) error {
 	name := path.Base(base.Name)
-	return offerExclude(err, "selects the history of the archive, and storedName: "+name+" that of the backup", name)
+	err = offerExclude(err, "selects the history of the archive, and storedName: "+name+" that of the backup", name)
+	return backupformat.Advise(err, cmp.Or(advice.BootstrapOtherHistory.If(isBootstrap), advice.RestoreOtherHistory))
 }

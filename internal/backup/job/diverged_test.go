@@ -1,6 +1,7 @@
 package job
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -58,4 +59,8 @@ func TestBackupOnlyLags(t *testing.T) {
 	}
 	a = newReverted(t, 35, "demo-0") // The clock of its Job may be ahead, so only a merge can tell.
 	a.wantError(a.selector, "contradict the backup", `exclude: ["b17"]`, "storedName: b17")
+	_, err := a.selector.reader(a.st, a.ids).Read(t.Context(), a.selector.Selection)
+	if got := strings.Join(backupformat.AdviceOf(err), " "); got != "ExcludeFromRestore RestoreOtherHistory" {
+		t.Errorf("got the advice %s", got)
+	}
 }

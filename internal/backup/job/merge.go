@@ -148,7 +148,7 @@ func (r Reader) openMerged(ctx context.Context, s selected) (src *SnapshotReader
 	case errors.Is(err, archive.ErrBaseCompacted):
 		return nil, FetchResult{}, offerExclude(err, "starts from the backup before it", path.Base(base.Name))
 	case errors.Is(err, archive.ErrOtherHistory):
-		return nil, FetchResult{}, explainContradiction(err, *base)
+		return nil, FetchResult{}, explainContradiction(err, *base, s.NewCluster != "")
 	case err != nil:
 		return nil, FetchResult{}, addSegmentAdvice(err, s.base.Manifest, s.plan.segments, !s.plan.target.AtLeastBase)
 	case s.SHA256 != "" && s.SHA256 != fetched.Plain.SHA256: // It is the checksum of the result, and not of the base.

@@ -52,7 +52,7 @@ func newRecovery(problem error) backupformat.Recovery {
 	if problem == nil {
 		return backupformat.Recovery{}
 	}
-	return backupformat.Recovery{Problem: problem.Error(), Reason: ReasonOf(problem), Advice: backupformat.AdviceOf(problem)}
+	return backupformat.Recovery{Problem: problem.Error(), Reason: ReasonOf(problem), Advice: backupformat.AdviceOf(problem), Histories: HistoriesOf(problem)}
 }
 
 // Preview describes the state that Read would restore, and checks only the sample that CheckRecovery does. The selection must name

@@ -9,7 +9,11 @@ var allowBackups = kubectl("annotate --overwrite serviceaccount {account} " + gr
 
 // The settings of a backup store.
 var (
-	CreateStore   = define("CreateStore", "Create EtcdBackupStore {store}", see("docs/backup-stores.md"))
+	CreateStore      = define("CreateStore", "Create EtcdBackupStore {store}", see("docs/backup-stores.md"))
+	CorrectStoreName = define("CorrectStoreName", "If the store's name is misspelled, set {fields} in {kind} {name}",
+		patch("{kind}."+group+" {name}", `spec.storeName="{store}"`, `spec.bootstrap.restore.storeName="{sourceStore}"`))
+	ApplyWithRightName = define("ApplyWithRightName",
+		"If {field} is misspelled, delete the {kind} and apply it again with the right name. That field is immutable")
 	RecreateStore = define("RecreateStore", "Create an EtcdBackupStore with the URL {url}, and with the former credentials and keys. "+
 		"An unfinished backup also needs the former name, {store}")
 	NameStore = define("NameStore", "Create a suitable EtcdBackupStore, and set {fields} in the EtcdCluster. "+
@@ -19,12 +23,17 @@ var (
 		patchCluster(`spec.storeName="{store}"`, `spec.bootstrap.restore.storeName="{original}"`)) // The bootstrap would follow spec.storeName.
 	AllowStoreWrites = define("AllowStoreWrites", "If this namespace may write to that store, set {fields}",
 		patch("etcdbackupstore."+group+" {store}", `spec.readOnly=false`))
-	CreateStorePVC    = define("CreateStorePVC", "Create PVC {pvc}")
+	CreateStorePVC  = define("CreateStorePVC", "Create PVC {pvc}")
+	InspectStorePVC = define("InspectStorePVC", "If the StorageClass of PVC {pvc} is wrong, delete the PVC and apply it again with the right one. "+
+		"The command shows its class and its Events", kubectl("describe pvc {pvc}"))
 	RetainStoreVolume = define("RetainStoreVolume", "To keep the backups, set {fields} in PersistentVolume {volume} now",
 		patch("pv {volume}", `spec.persistentVolumeReclaimPolicy="Retain"`))
 
 	CreateStoreSecret = define("CreateStoreSecret", "Create Secret {secret} from a directory that has a file for each key, such as {keys}",
 		kubectl("create secret generic {secret} --from-file={directory}"))
+	CorrectSecretName = define("CorrectSecretName", "If the Secret's name is misspelled, set {fields} in EtcdBackupStore {store}",
+		patch("etcdbackupstore."+group+" {store}",
+			`spec.secretName="{secret}"`, `spec.encryption.secretName="{encryptionSecret}"`, `spec.signing.secretName="{signingSecret}"`))
 	SetStoreSecretKey = define("SetStoreSecretKey", "Write the right value to a file, and set the key {key} of Secret {secret} from it",
 		kubectl(`patch secret {secret} --type merge -p "{\"data\":{\"{key}\":\"$(base64 < {file} | tr -d '\n')\"}}"`))
 	RenameStoreSecretKey = define("RenameStoreSecretKey", "If the key {key} is misspelled, rename it",
@@ -71,7 +80,8 @@ var (
 var (
 	ApplyBackupSchedule = define("ApplyBackupSchedule", "To make backups regularly, apply an EtcdBackupSchedule", see("docs/backup.md#schedules"))
 	ResumeSchedule      = define("ResumeSchedule", "To resume EtcdBackupSchedule {schedule}, set {fields}", patch(thisSchedule, `spec.suspend=false`))
-	CorrectSchedule     = define("CorrectSchedule", "Set {fields} in EtcdBackupSchedule {schedule}",
+	CorrectSchedule     = define("CorrectSchedule", "Set {fields} in EtcdBackupSchedule {schedule}. "+
+		`For example, the schedule "30 2 * * *" means 02:30 each day, and Europe/Berlin is a time zone`,
 		patch(thisSchedule, `spec.schedule="{cron}"`, `spec.timeZone="{zone}"`, `spec.drill.schedule="{drillCron}"`))
 	UpgradeForNewerFormat = define("UpgradeForNewerFormat", "Upgrade Quorate to the release that wrote that format, or a later one")
 

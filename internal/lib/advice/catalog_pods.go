@@ -45,9 +45,10 @@ var (
 	AddLargerNode  = define("AddLargerNode", "To keep the requests, add a larger node. Quorate sees it within five minutes", see("docs/rollout.md#resources"))
 
 	BringNodeBack        = define("BringNodeBack", "If node {node} is down, bring it back")
-	MarkNodeOutOfService = define("MarkNodeOutOfService", "Only if the machine of node {node} is off, taint the node as out of service",
+	MarkNodeOutOfService = define("MarkNodeOutOfService", "Only if the machine of node {node} is off, taint the node as out of service. "+
+		"If all other nodes have a member, the new member may be unschedulable until you add a node or let members share one",
 		shell("kubectl taint --overwrite node {node} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"),
-		deletes("the node's pods, and the data of each member whose volume is on that node"))
+		deletes("the node's pods in all namespaces, and the data of each member, of any cluster, whose volume is on that node"))
 )
 
 // Containers that do not run.

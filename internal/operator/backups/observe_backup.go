@@ -130,7 +130,7 @@ func (o Observer) observeJobInputs(ctx context.Context, b *v1alpha1.EtcdBackup, 
 		return nil
 	}
 	needs := observe.KeyNeeds{Write: saves, Decrypt: saves && (!observe.HasOfflineIdentities(store) || b.Spec.Verification == v1alpha1.VerificationRestore)}
-	_, obs.SecretProblem, err = o.CheckJobPrerequisites(ctx, b.Namespace, store, new(resource.JobDefaults(res.Cluster, b)), needs)
+	_, obs.SecretProblem, err = o.CheckJobPrerequisites(ctx, res.Store, new(resource.JobDefaults(res.Cluster, b)), needs)
 	return err
 }
 

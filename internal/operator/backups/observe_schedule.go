@@ -84,7 +84,7 @@ func (o Observer) ObserveSchedule(ctx context.Context, s *v1alpha1.EtcdBackupSch
 		return nil, err
 	}
 	cluster, c := src.Cluster, src.summary
-	store, storeProblem, err := o.GetStore(ctx, s.Namespace, storeref.Name(s.Spec.StoreName, cluster))
+	store, storeProblem, err := o.GetStore(ctx, s.Namespace, storeref.Name(s.Spec.StoreName, cluster), observe.AdviseOnStoreName(s, s.Spec.StoreName, cluster))
 	if err != nil {
 		return nil, err
 	}

@@ -89,7 +89,9 @@ func (o *Observer) observeBackupSource(ctx context.Context, c *v1alpha1.EtcdClus
 		if HasOfflineIdentities(from.Store) && req.requester == client.Object(c) && resource.MayStartEmpty(c) {
 			needs.Decrypt, needs.MayDecrypt = false, true
 		}
-		secrets, missing, err := o.CheckJobPrerequisites(ctx, c.Namespace, from.Store, new(resource.JobDefaults(c)), needs)
+		store := &v1alpha1.EtcdBackupStore{Spec: from.Store}
+		store.Namespace, store.Name = c.Namespace, storeref.OfSource(&req.source, c)
+		secrets, missing, err := o.CheckJobPrerequisites(ctx, store, new(resource.JobDefaults(c)), needs)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -201,7 +203,8 @@ func (o *Observer) resolveInStore(ctx context.Context, req backupRequest, src *s
 	if pvc := req.source.ClaimName; pvc != "" {
 		return new(resource.RestoreFromStore(req.cluster, v1alpha1.EtcdBackupStoreSpec{URL: "volume://" + pvc}, req.source)), nil
 	}
-	store, problem, err := o.GetStore(ctx, req.cluster.Namespace, storeref.OfSource(&req.source, req.cluster))
+	store, problem, err := o.GetStore(ctx, req.cluster.Namespace, storeref.OfSource(&req.source, req.cluster),
+		AdviseOnStoreName(req.requester, req.source.StoreName, req.cluster))
 	if store == nil {
 		src.MissingInput = req.waitForStore(problem)
 		return nil, err

@@ -204,6 +204,9 @@ func (o *Observer) diagnoseJobPod(ctx context.Context, job *batchv1.Job, pod Job
 			return fmt.Sprintf("it needs the PVC %s, which does not exist", match[1]),
 				[]advice.Advice{advice.CreateStorePVC.With("pvc", backuppod.MountedPVCName(job))}, nil
 		}
+		if pvcCause, err := o.diagnoseJobPVC(ctx, job, pod.Pod); pvcCause != "" || err != nil {
+			return pvcCause, []advice.Advice{advice.InspectStorePVC.With("pvc", backuppod.MountedPVCName(job))}, err
+		}
 		return "it cannot be scheduled: " + message.Clause(cause), []advice.Advice{backuppod.Advisor{Job: job}.Fill(advice.CorrectJobTemplate)}, nil
 	}
 	if pod.Spec.NodeName == "" || resource.IsPodAvailable(pod.Pod) || o.Now().Sub(pod.CreationTimestamp.Time) < diagnosisDelay {
@@ -220,6 +223,19 @@ func (o *Observer) diagnoseJobPod(ctx context.Context, job *batchv1.Job, pod Job
 		return "", nil, nil
 	}
 	return o.diagnoseJobSetup(ctx, pod)
+}
+
+// diagnoseJobPVC returns why the PVC of a Job's store does not bind, or "" if the pod does not wait for it.
+func (o *Observer) diagnoseJobPVC(ctx context.Context, job *batchv1.Job, pod *corev1.Pod) (string, error) {
+	name, pvc := backuppod.MountedPVCName(job), &corev1.PersistentVolumeClaim{}
+	if name == "" || !isWaitingForVolume(unschedulableMessage(pod)) {
+		return "", nil
+	}
+	if _, err := GetIfExists(ctx, o.Live, "PVC", job.Namespace, name, pvc); err != nil || pvc.Status.Phase != corev1.ClaimPending {
+		return "", err
+	}
+	problem, err := o.diagnosePendingPVC(ctx, &v1alpha1.EtcdCluster{}, pvc, pod, &state.Observation{}) // Its advice fits only a member.
+	return cmp.Or(problem, &state.Problem{}).Message, err
 }
 
 // diagnoseJobSetup is diagnoseJobPod for a pod on a healthy node whose containers have not started.

@@ -99,6 +99,23 @@ func TestUnschedulableJob(t *testing.T) {
 	}
 }
 
+// TestJobWaitsForItsPVC verifies that the PVC and its class are blamed, and not the settings of the Job.
+func TestJobWaitsForItsPVC(t *testing.T) {
+	job, source := newSaveJob(), &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "backups"}
+	job.Spec.Template.Spec.Volumes = []corev1.Volume{{Name: "store", VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: source}}}
+	pod := &corev1.Pod{ObjectMeta: newJobMeta("a", job, "Job"), Status: corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{{
+		Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable,
+		Message: "0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims. not found",
+	}}}}
+	pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "backups"}}
+	pvc.Spec.StorageClassName, pvc.Status.Phase = new("typo"), corev1.ClaimPending
+	j := observeSaveJob(t, job, pod, pvc)
+	if j.PodProblem != `its PVC "backups" needs the StorageClass "typo", which does not exist` || !j.WaitsForPVC() || len(j.Advice) != 1 ||
+		!strings.HasSuffix(j.Advice[0].Command, "describe pvc backups") {
+		t.Errorf("%+v", j)
+	}
+}
+
 func newJobNode(ready corev1.ConditionStatus) *corev1.Node {
 	return &corev1.Node{
 		ObjectMeta: metav1.ObjectMeta{Name: "node-1"},

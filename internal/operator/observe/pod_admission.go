@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -13,6 +12,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/admission"
 	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/operator/observe/classify"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -118,7 +118,7 @@ func recordVerdict(t *state.Template, v admission.Verdict, remedies []advice.Adv
 
 // adviseOnRejection returns how to get a member's pod or PVC past admission.
 func adviseOnRejection(c *v1alpha1.EtcdCluster, v admission.Verdict) []advice.Advice {
-	switch template := c.Spec.PodTemplate; v.Outcome {
+	switch v.Outcome {
 	case admission.ExceedsQuota:
 		return listAdvice(advice.RaiseResourceQuota)
 	case admission.LacksResources:
@@ -132,8 +132,9 @@ func adviseOnRejection(c *v1alpha1.EtcdCluster, v admission.Verdict) []advice.Ad
 	case admission.NoAnswer:
 		return listAdvice(advice.CheckPodWebhooks)
 	default:
-		return listAdvice(removePodSetting("priorityClassName").If(template.PriorityClassName != "" && strings.Contains(v.Message, "PriorityClass")),
-			removePodSetting("serviceAccountName").If(template.ServiceAccountName != "" && strings.Contains(v.Message, "service account")), advice.AllowMemberPods)
+		field := classify.MissingPodReference(v.Message)
+		isDefaultAccount := field == "serviceAccountName" && c.Spec.PodTemplate.ServiceAccountName == ""
+		return listAdvice(removePodSetting(field).If(field != "" && !isDefaultAccount), advice.AllowMemberPods)
 	}
 }
 

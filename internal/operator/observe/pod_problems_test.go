@@ -245,3 +245,14 @@ func TestResizeAdvice(t *testing.T) {
 		}
 	}
 }
+
+// TestCompletedResourcesFitAQuota verifies that three small members and a validation pod fit into limits of 4 CPUs and 4Gi.
+func TestCompletedResourcesFitAQuota(t *testing.T) {
+	for size, want := range map[string]string{"1Gi": `"limits":{"cpu":"1","memory":"1Gi"}`, "3Gi": `"limits":{"cpu":"1","memory":"2Gi"}`} {
+		c := newCluster()
+		c.Spec.Storage.Size = quantity.MustParse(size)
+		if got := completeResources(c).Command; !strings.Contains(got, want) {
+			t.Errorf("volumes of %s: got %s, want %s", size, got, want)
+		}
+	}
+}

@@ -92,13 +92,15 @@ func isNamedIn(text, prefix string) func(corev1.ResourceName) bool {
 	return func(name corev1.ResourceName) bool { return strings.Contains(text, prefix+string(name)) }
 }
 
-// completeResources adds the requests and limits that the spec lacks. The memory limit is the smallest in docs/sizing.md.
+// completeResources adds the requests and limits that the spec lacks. The memory limit is the smallest in docs/sizing.md, or
+// as little as half of it for a smaller database, so that the members fit into a modest ResourceQuota.
 func completeResources(c *v1alpha1.EtcdCluster) advice.Advice {
 	limits := c.Spec.PodTemplate.Resources.Limits
 	cpu := cmp.Or(requestOf(c, corev1.ResourceCPU), amountOf(defaultRequests, corev1.ResourceCPU))
 	memory := cmp.Or(requestOf(c, corev1.ResourceMemory), amountOf(defaultRequests, corev1.ResourceMemory))
+	memoryLimit := min(max(2*float64(resource.QuotaBackendBytes(c.Spec)), 1<<30), 2<<30)
 	return advice.SetMemberResources.With("cpu", formatCPU(cpu), "cpuLimit", formatCPU(cmp.Or(amountOf(limits, corev1.ResourceCPU), max(cpu, 1))),
-		"memory", formatMemory(memory), "memoryLimit", formatMemory(cmp.Or(amountOf(limits, corev1.ResourceMemory), max(memory, 2<<30))))
+		"memory", formatMemory(memory), "memoryLimit", formatMemory(cmp.Or(amountOf(limits, corev1.ResourceMemory), max(memory, memoryLimit))))
 }
 
 // adviseOnResize returns the advice for a resize that the kubelet defers or fails to apply, and otherwise nil.

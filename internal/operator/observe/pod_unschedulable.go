@@ -141,8 +141,7 @@ func unschedulableMessage(pod *corev1.Pod) string {
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse && c.Reason == corev1.PodReasonUnschedulable {
 			cause, _, _ := strings.Cut(c.Message, " preemption: ")
-			cause = strings.ReplaceAll(cause, "not found. not found", "not found") // The scheduler repeats this for a missing PVC.
-			return strings.TrimRight(cause, ".,") + "."
+			return strings.TrimSuffix(strings.TrimRight(cause, ".,"), ". not found") + "." // The scheduler adds this if a PVC is missing or unbound.
 		}
 	}
 	return ""

@@ -23,22 +23,39 @@ func newStoreProblem(why reason.Reason, cause string, a ...advice.Advice) *state
 	return &state.Problem{Reason: why, Message: cause, Advice: a}
 }
 
-// GetStore returns the named EtcdBackupStore, or else a problem.
-func (o *Observer) GetStore(ctx context.Context, namespace, name string) (*v1alpha1.EtcdBackupStore, *state.Problem, error) {
+// GetStore returns the named EtcdBackupStore, or else a problem. ifMisspelled is further advice for a store that does not exist.
+func (o *Observer) GetStore(ctx context.Context, namespace, name string, ifMisspelled ...advice.Advice) (*v1alpha1.EtcdBackupStore, *state.Problem, error) {
 	if name == "" {
 		return nil, newStoreProblem(reason.StoreNotFound, "No EtcdBackupStore is named", advice.NameStore), nil
 	}
 	store := &v1alpha1.EtcdBackupStore{}
 	if found, err := GetIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackupStore, namespace, name, store); !found || store.Spec.URL == "" { // A stub has no spec.
 		return nil, newStoreProblem(reason.StoreNotFound, fmt.Sprintf("There is no EtcdBackupStore %q in this namespace", name),
-			advice.CreateStore.With("store", name)), err
+			append(listAdvice(advice.CreateStore.With("store", name)), ifMisspelled...)...), err
 	}
 	return store, nil, nil
 }
 
+// AdviseOnStoreName returns how to correct the name of a store. named is the name that owner has itself. If that is empty, the name is that of c.
+func AdviseOnStoreName(owner client.Object, named string, c *v1alpha1.EtcdCluster) advice.Advice {
+	if named == "" && c != nil {
+		return advice.CorrectStoreName.With("kind", v1alpha1.KindEtcdCluster, "name", c.Name, "sourceStore", "")
+	}
+	switch owner.(type) {
+	case *v1alpha1.EtcdCluster:
+		return advice.CorrectStoreName.With("kind", v1alpha1.KindEtcdCluster, "name", owner.GetName(), "store", "")
+	case *v1alpha1.EtcdBackupSchedule:
+		return advice.CorrectStoreName.With("kind", v1alpha1.KindEtcdBackupSchedule, "name", owner.GetName(), "sourceStore", "")
+	case *v1alpha1.EtcdBackup:
+		return advice.ApplyWithRightName.With("kind", v1alpha1.KindEtcdBackup, "field", "spec.storeName")
+	default:
+		return advice.ApplyWithRightName.With("kind", v1alpha1.KindEtcdRestore, "field", "spec.backup.storeName")
+	}
+}
+
 // GetStoreOfBackup is GetStore for a backup. Once that has started, the result never has another URL. c may be nil.
 func (o *Observer) GetStoreOfBackup(ctx context.Context, b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) (*v1alpha1.EtcdBackupStore, *state.Problem, error) {
-	store, problem, err := o.GetStore(ctx, b.Namespace, storeref.OfBackup(b, c))
+	store, problem, err := o.GetStore(ctx, b.Namespace, storeref.OfBackup(b, c), AdviseOnStoreName(b, b.Spec.StoreName, c))
 	if err != nil || b.Status.StoreURL == "" || b.Status.StoreURL == storeref.URL(store) {
 		return store, problem, err
 	}
@@ -79,17 +96,17 @@ func (o *Observer) CheckStoreInputs(ctx context.Context, store *v1alpha1.EtcdBac
 		return StoreSecrets{}, problem, err
 	}
 	needs := KeyNeeds{Write: !store.Spec.ReadOnly, Verify: true, Decrypt: !HasOfflineIdentities(store.Spec)}
-	return o.CheckJobPrerequisites(ctx, store.Namespace, store.Spec, job, needs)
+	return o.CheckJobPrerequisites(ctx, store, job, needs)
 }
 
 // CheckJobPrerequisites returns a problem if a Job that accesses the store lacks a Secret or may not use its
 // ServiceAccount. If job is nil, only the Secrets are checked.
 func (o *Observer) CheckJobPrerequisites(
-	ctx context.Context, namespace string, store v1alpha1.EtcdBackupStoreSpec, job *v1alpha1.PodTemplate, needs KeyNeeds,
+	ctx context.Context, store *v1alpha1.EtcdBackupStore, job *v1alpha1.PodTemplate, needs KeyNeeds,
 ) (secrets StoreSecrets, problem *state.Problem, err error) {
-	if secrets, problem, err = o.checkStoreSecrets(ctx, namespace, store, needs); problem == nil && err == nil && job != nil {
-		needsIdentity := !secrets.HasCredentials && resource.StorePVCName(store) == ""
-		problem, err = o.checkServiceAccount(ctx, namespace, job.ServiceAccountName, needsIdentity)
+	if secrets, problem, err = o.checkStoreSecrets(ctx, store, needs); problem == nil && err == nil && job != nil {
+		needsIdentity := !secrets.HasCredentials && resource.StorePVCName(store.Spec) == ""
+		problem, err = o.checkServiceAccount(ctx, store.Namespace, job.ServiceAccountName, needsIdentity)
 	}
 	return secrets, problem, err
 }

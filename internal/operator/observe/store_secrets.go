@@ -81,12 +81,11 @@ func (n KeyNeeds) requiredKeys(store v1alpha1.EtcdBackupStoreSpec) map[string][]
 
 // checkStoreSecrets returns a summary of the Secrets that a Job needs, or the problem of the first one that is missing or invalid.
 // Nothing else reads them, so that all conclusions come from the same data, with its aliases resolved.
-func (o *Observer) checkStoreSecrets(
-	ctx context.Context, namespace string, store v1alpha1.EtcdBackupStoreSpec, needs KeyNeeds,
-) (StoreSecrets, *state.Problem, error) {
+func (o *Observer) checkStoreSecrets(ctx context.Context, object *v1alpha1.EtcdBackupStore, needs KeyNeeds) (StoreSecrets, *state.Problem, error) {
+	store := object.Spec
 	required, secrets := needs.requiredKeys(store), map[string]corev1.Secret{}
 	for _, name := range slices.Sorted(maps.Keys(required)) {
-		key := types.NamespacedName{Namespace: namespace, Name: name}
+		key := types.NamespacedName{Namespace: object.Namespace, Name: name}
 		if err := o.Secrets.RevalidateOldest(ctx, []types.NamespacedName{key}); err != nil {
 			return StoreSecrets{}, nil, err
 		}
@@ -95,7 +94,7 @@ func (o *Observer) checkStoreSecrets(
 			return StoreSecrets{}, nil, err
 		}
 		if secret == nil {
-			return StoreSecrets{}, describeMissingStoreSecret(name, store, required[name]), nil
+			return StoreSecrets{}, describeMissingStoreSecret(name, object.Name, store, required[name]), nil
 		}
 		data, err := backupformat.ResolveAliases(secret.Data)
 		secret = &corev1.Secret{ObjectMeta: secret.ObjectMeta, Data: data}
@@ -115,7 +114,7 @@ func (o *Observer) checkStoreSecrets(
 	return summarizeSecrets(store, secrets), nil, nil
 }
 
-func describeMissingStoreSecret(name string, store v1alpha1.EtcdBackupStoreSpec, required [][]string) *state.Problem {
+func describeMissingStoreSecret(name, storeName string, store v1alpha1.EtcdBackupStoreSpec, required [][]string) *state.Problem {
 	if scheme, _, _ := strings.Cut(store.URL, "://"); name == store.SecretName {
 		required = slices.Concat(providerKeys[scheme].required, required, [][]string{{"endpoint"}})
 	}
@@ -123,8 +122,17 @@ func describeMissingStoreSecret(name string, store v1alpha1.EtcdBackupStoreSpec,
 	for _, anyOf := range required {
 		keys = append(keys, anyOf[0])
 	}
+	values := []any{"store", storeName}
+	for placeholder, named := range map[string]string{
+		"secret": store.SecretName, "encryptionSecret": ptr.Deref(store.Encryption, v1alpha1.BackupEncryption{}).SecretName,
+		"signingSecret": ptr.Deref(store.Signing, v1alpha1.BackupSigning{}).SecretName,
+	} {
+		if named != name { // The patch leaves this field out.
+			values = append(values, placeholder, "")
+		}
+	}
 	return newStoreProblem(reason.SecretInvalid, fmt.Sprintf("There is no Secret %q in this namespace", name),
-		advice.CreateStoreSecret.With("secret", name, "keys", strings.Join(keys, ", ")))
+		advice.CreateStoreSecret.With("secret", name, "keys", strings.Join(keys, ", ")), advice.CorrectSecretName.With(values...))
 }
 
 func summarizeSecrets(store v1alpha1.EtcdBackupStoreSpec, secrets map[string]corev1.Secret) (s StoreSecrets) {

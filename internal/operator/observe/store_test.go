@@ -49,8 +49,7 @@ func TestIdentityIsAllowed(t *testing.T) {
 	} {
 		o := newTestObserver(nil, newServiceAccount("default", c.annotation), credentials, endpointOnly,
 			newSecret("proxy", "https-proxy"), newSecret("encryption", "server-side-encryption"))
-		_, problem, err := o.CheckJobPrerequisites(t.Context(), "prod",
-			newStore(c.url, c.secret).Spec, &v1alpha1.PodTemplate{ServiceAccountName: c.account}, KeyNeeds{})
+		_, problem, err := o.CheckJobPrerequisites(t.Context(), newStore(c.url, c.secret), &v1alpha1.PodTemplate{ServiceAccountName: c.account}, KeyNeeds{})
 		if missing := formatStoreProblem(problem); err != nil || (c.want == "") != (missing == "") || !strings.Contains(missing, c.want) {
 			t.Errorf("%s: got %q (%v), want %q", c.name, missing, err, c.want)
 		}
@@ -61,7 +60,7 @@ func TestIdentityIsAllowed(t *testing.T) {
 func TestSecretAliases(t *testing.T) {
 	const id, key = "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"
 	check := func(url string, secret *corev1.Secret) (StoreSecrets, string) {
-		secrets, problem, err := newTestObserver(nil, secret).checkStoreSecrets(t.Context(), "prod", newStore(url, "s").Spec, KeyNeeds{})
+		secrets, problem, err := newTestObserver(nil, secret).checkStoreSecrets(t.Context(), newStore(url, "s"), KeyNeeds{})
 		must(t, err)
 		return secrets, formatStoreProblem(problem)
 	}
@@ -105,6 +104,26 @@ func testScheduleNoticesDeletedSecret(t *testing.T) {
 		}
 		if _, problem, err := o.CheckStoreInputs(t.Context(), newStore("s3://bucket", "s3"), nil); err != nil || (problem != nil) != deleted {
 			t.Errorf("deleted=%v: got %v, %v", deleted, problem, err)
+		}
+	}
+}
+
+// TestMisspelledNames verifies that the advice corrects the field that has the name.
+func TestMisspelledNames(t *testing.T) {
+	o, c, store := newTestObserver(nil), newCluster(), newStore("volume://backups", "")
+	store.Spec.Signing = &v1alpha1.BackupSigning{SecretName: "typo"}
+	_, problem, err := o.checkStoreSecrets(t.Context(), store, KeyNeeds{Write: true})
+	if got := formatStoreProblem(problem); err != nil || !strings.Contains(got, `backups --type merge -p '{"spec":{"signing":{"secretName":"SIGNING_SECRET"}}}'`) {
+		t.Errorf("got %s: %v", got, err)
+	}
+	for want, correction := range map[string]advice.Advice{
+		`demo --type merge -p '{"spec":{"storeName":"STORE"}}'`:           AdviseOnStoreName(&v1alpha1.EtcdBackup{}, "", c),
+		`{"spec":{"bootstrap":{"restore":{"storeName":"SOURCE_STORE"}}}}`: AdviseOnStoreName(c, "typo", c),
+		"spec.storeName is misspelled, delete the EtcdBackup":             AdviseOnStoreName(&v1alpha1.EtcdBackup{}, "typo", c),
+		"spec.backup.storeName is misspelled, delete the EtcdRestore":     AdviseOnStoreName(&v1alpha1.EtcdRestore{}, "typo", c),
+	} {
+		if _, problem, err := o.GetStore(t.Context(), "prod", "typo", correction); err != nil || !strings.Contains(formatStoreProblem(problem), want) {
+			t.Errorf("got %s, want %s: %v", formatStoreProblem(problem), want, err)
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
+	"github.com/quorate/quorate/internal/operator/plan/rollout"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -215,7 +216,8 @@ func stalledCondition(v View, previous []metav1.Condition) metav1.Condition {
 		c.Status, c.Message = metav1.ConditionTrue, v.printer.Print(v.Decision.Message)
 	case v.NoProgress:
 		c.Status, c.Reason = metav1.ConditionTrue, string(reason.NoProgress)
-		c.Message = v.printer.Print(v.Decision.Message.Note("There has been no progress for at least five minutes").Advise(advice.ShowEvents))
+		retry := advice.RetryPodCreation.If(rollout.IsAwaitingPodCreation(&v.Observation)) // Kubernetes drops Events that repeat too often.
+		c.Message = v.printer.Print(v.Decision.Message.Note("There has been no progress for at least five minutes").Advise(retry, advice.ShowEvents))
 	case v.Decision.Reason == reason.Paused && problem != "":
 		m := message.New(problem, v.lostCAAdvice(), advice.Resume).Note("Quorate does nothing about it while spec.paused is true")
 		c.Status, c.Message = metav1.ConditionTrue, v.printer.Print(m)

@@ -131,7 +131,8 @@ func (o Observation) evaluateJob() readiness {
 	case r == nil:
 		return readiness{metav1.ConditionFalse, reason.CheckFailed,
 			message.Newf("The pod that checks the store%s has no result: %s", user, message.Clause(cmp.Or(failure.Text, o.JobState.PodProblem))).
-				Note("The check is repeated within ten minutes").Advise(o.JobState.Advice...).Advise(advice.CorrectJobTemplate.With("field", "spec.job"))}
+				Note("The check is repeated within ten minutes").Advise(o.JobState.Advice...).
+				Advise(advice.CorrectJobTemplate.With("field", "spec.job").If(!o.JobState.WaitsForPVC()))}
 	case o.Store.Spec.ReadOnly:
 		return readiness{metav1.ConditionTrue, reason.Readable, message.New("The store can be read" + user)}
 	case r.Warning != "":

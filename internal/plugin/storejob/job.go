@@ -131,7 +131,7 @@ func (j *Job) explainEnd(ctx context.Context, end *corev1.ContainerStateTerminat
 	case err != nil:
 		return fmt.Errorf("the Job ended with code %d (%s) and no result. Check its memory limit, and that --image is of this release", end.ExitCode, end.Reason)
 	case result.Reason != "":
-		return newFailure(result.Reason, j.describeFailure(ctx, result))
+		return newFailure(result.Reason, j.describeFailure(ctx, "", result))
 	}
 	return errors.New("the Job has ended. Check that kubectl port-forward works, and run the command again")
 }
@@ -140,16 +140,19 @@ func newFailure(reason backupformat.Reason, text string) error {
 	return fmt.Errorf("the Job has failed (%s): %s", bounds.SanitizeText(string(reason)), text)
 }
 
-// describeFailure returns the cause that the Job has reported and its advice, without a last period.
-func (j *Job) describeFailure(ctx context.Context, r backupformat.Result) string {
-	advisor := backuppod.Advisor{Job: j.Job, StoreName: j.storeName, ReadSecret: func(name string) *corev1.Secret {
+// describeFailure returns the cause that the Job has reported and its advice, without a last period. cluster is "" if it is unknown.
+func (j *Job) describeFailure(ctx context.Context, cluster string, r backupformat.Result) string {
+	if r.Histories != nil {
+		r.Histories.OtherHistory = bounds.SanitizeText(r.Histories.OtherHistory)
+	}
+	advisor := backuppod.Advisor{Job: j.Job, StoreName: j.storeName, Histories: r.Histories, ReadSecret: func(name string) *corev1.Secret {
 		secret := &corev1.Secret{}
 		_ = j.sess.Get(ctx, client.ObjectKey{Namespace: j.Namespace, Name: name}, secret) // Without the permission, the advice has the usual keys.
 		return secret
 	}}
 	cause := message.Clause(bounds.SanitizeText(backuppod.WithStoreURL(j.Job, r.Message)))
 	m := message.New(cause, advisor.Advise(r.Reason, r.Advice)...)
-	return strings.TrimSuffix(m.In(advice.Scope{Namespace: j.Namespace}).String(), ".")
+	return strings.TrimSuffix(m.In(advice.Scope{Namespace: j.Namespace, Cluster: cluster}).String(), ".")
 }
 
 // findEvent returns the message of an Event of the object with this reason, or "".

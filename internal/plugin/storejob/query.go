@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -87,7 +88,7 @@ func (js *Jobs) connect(ctx context.Context, s Settings, timeout time.Duration) 
 	if err != nil {
 		return nil, err
 	}
-	j.client.DescribeFailure = func(r backupformat.Result) string { return j.describeFailure(context.WithoutCancel(ctx), r) }
+	j.client.DescribeFailure = func(r backupformat.Result) string { return j.describeFailure(context.WithoutCancel(ctx), "", r) }
 	js.running = append(js.running, j)
 	return j, nil
 }
@@ -133,7 +134,8 @@ func (js *Jobs) List(ctx context.Context, s Settings, dirs []string, selection b
 	if err == nil && !selection.IsEmpty() {
 		c.Recovery, err = j.client.Select(queryCtx, selection)
 		if r := &c.Recovery; r.Problem != "" {
-			r.Problem = j.describeFailure(ctx, backupformat.Result{Reason: r.Reason, Message: r.Problem, Advice: r.Advice})
+			_, cluster, _ := strings.Cut(selection.NewCluster, "/") // selection.Cluster may be another one than the advice changes.
+			r.Problem = j.describeFailure(ctx, cluster, backupformat.Result{Reason: r.Reason, Message: r.Problem, Advice: r.Advice, Histories: r.Histories})
 		}
 	}
 	if errors.Is(err, context.DeadlineExceeded) {

@@ -42,6 +42,13 @@ type Failure struct {
 	Reported bool
 }
 
+// WaitsForPVC reports whether PodProblem is about the PVC of the store, so that the settings of the Job are not the cause.
+func (j *Job) WaitsForPVC() bool {
+	return slices.ContainsFunc(j.Advice, func(a advice.Advice) bool {
+		return a.Name == advice.InspectStorePVC.Name || a.Name == advice.CreateStorePVC.Name
+	})
+}
+
 // Conclude sets Result or Failure. success is the report of the pod that succeeded, and failure that of the last pod that failed. Both may be nil.
 // failureAdvice replaces the advice for PodProblem, unless that still keeps the Job from its next attempt.
 func (j *Job) Conclude(success, failure *backupformat.Result, failureAdvice ...advice.Advice) {

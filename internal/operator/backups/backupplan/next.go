@@ -53,7 +53,8 @@ func (o Observation) planSave() Decision {
 	c := o.Cluster
 	switch {
 	case !c.Found:
-		return waitWithWarning(reason.ClusterNotFound, message.Newf("There is no EtcdCluster %q in this namespace", c.Name).Advise(advice.CreateSourceCluster))
+		return waitWithWarning(reason.ClusterNotFound, message.Newf("There is no EtcdCluster %q in this namespace", c.Name).
+			Advise(advice.ApplyWithRightName.With("kind", "EtcdBackup", "field", "spec.clusterName"), advice.CreateSourceCluster))
 	case o.ReplacedByRestore != "":
 		return fail(reason.DataReplaced, message.Newf("Nothing was saved, because EtcdRestore %q replaced the data of EtcdCluster %q while this backup waited. "+
 			"The earlier data is on the old PVCs for as long as that restore keeps them", o.ReplacedByRestore, c.Name).Advise(o.fill(advice.MakeNewBackup)))
@@ -109,7 +110,7 @@ func (o Observation) reportRunningJob() Decision {
 			message.New("The Job's image cannot be pulled. Replacing the Job, because the operator may have another image now")
 	case o.SaveJob.PodProblem != "":
 		d.Reason, d.Warn = reason.PodNotStarting, true
-		d.Message = describePodProblem(o.SaveJob).Note("The backup continues once that is fixed").Advise(o.adviseJobSettings())
+		d.Message = describePodProblem(o.SaveJob).Note("The backup continues once that is fixed").Advise(o.adviseJobSettings().If(!o.SaveJob.WaitsForPVC()))
 	case o.SaveJob.Attempts > 0 && o.SaveJob.Failure.Reported:
 		d.Message = message.Newf("Attempt %d has failed, and is repeated", o.SaveJob.Attempts).Join(describeFailure(o.SaveJob))
 	}

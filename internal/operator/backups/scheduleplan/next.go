@@ -39,7 +39,8 @@ func Next(o Observation, now time.Time) Decision {
 			Message: message.New("spec.suspend is true, so no backup is made or deleted", advice.ResumeSchedule.With("schedule", o.Schedule.Schedule))}
 	case !c.Found:
 		return reportNotScheduled(reason.ClusterNotFound,
-			message.Newf("There is no EtcdCluster %q in this namespace, so no backup is made or deleted", c.Name).Advise(advice.CreateSourceCluster))
+			message.Newf("There is no EtcdCluster %q in this namespace, so no backup is made or deleted", c.Name).
+				Advise(advice.ApplyWithRightName.With("kind", "EtcdBackupSchedule", "field", "spec.clusterName"), advice.CreateSourceCluster))
 	case !c.Formed:
 		return reportNotScheduled(reason.ClusterNotReady, message.Newf("EtcdCluster %q is not formed yet. Backups are made once it is", c.Name))
 	case c.Fenced:

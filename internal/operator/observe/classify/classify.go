@@ -46,6 +46,19 @@ func Scheduling(message string) []state.Cause { return matchAll(schedulerPattern
 // APIError classifies an error of the API server, or an Event that quotes one. An empty message is no failure.
 func APIError(message string) state.Failure { return matchFirst(apiPatterns, message) }
 
+// MissingPodReference returns the field of a pod that names a missing object, if an error of the API server says so, and otherwise "".
+func MissingPodReference(message string) string {
+	switch {
+	case strings.Contains(message, "no PriorityClass with name"):
+		return "priorityClassName"
+	case strings.Contains(message, "pod rejected: RuntimeClass"):
+		return "runtimeClassName"
+	case strings.Contains(message, "error looking up service account"):
+		return "serviceAccountName"
+	}
+	return ""
+}
+
 // ConnectionError classifies the error of a request to a member. An empty message is no failure.
 func ConnectionError(message string) state.Failure { return matchFirst(connectionPatterns, message) }
 

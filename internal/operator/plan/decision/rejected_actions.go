@@ -1,6 +1,8 @@
 package decision
 
 import (
+	"cmp"
+
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -36,7 +38,7 @@ func ClassifyRejection(failure state.Failure) (reason.Reason, advice.Advice) {
 	case state.CauseQuotaExceeded:
 		return reason.QuotaExceeded, advice.RaiseResourceQuota
 	default:
-		return reason.Forbidden, advice.AllowRequest
+		return reason.Forbidden, cmp.Or(failure.Advice, advice.AllowRequest)
 	}
 }
 

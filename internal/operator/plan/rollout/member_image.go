@@ -25,7 +25,7 @@ func UpdateMemberImage(c *state.Cluster) *decision.Decision {
 	case image.Validation == state.ValidationPassed:
 		return decision.Act(action.UpdateImage{Image: image.Desired}, reason.UpdatingObjects,
 			fmt.Sprintf("The member image %s works. Each member gets it at its next restart.", image.Desired))
-	case image.Queued || isAwaitingPodCreation(c):
+	case image.Queued || IsAwaitingPodCreation(&c.Observation):
 		return nil
 	}
 	d := startImageValidation(c)
@@ -50,9 +50,9 @@ func IsImageUndecided(c *state.Cluster) bool {
 	return c.Image.Kept && c.Image.Validation != state.ValidationPassed && UnusableImageProblem(&c.Observation) == nil
 }
 
-// isAwaitingPodCreation reports whether the StatefulSet is about to create a pod, whose quota no other pod may take.
-func isAwaitingPodCreation(c *state.Cluster) bool {
-	expected := c.Members[:min(len(c.Members), c.StatefulSetReplicas)]
+// IsAwaitingPodCreation reports whether the StatefulSet is about to create a pod, whose quota no other pod may take.
+func IsAwaitingPodCreation(o *state.Observation) bool {
+	expected := o.Members[:min(len(o.Members), max(0, o.StatefulSetReplicas))]
 	return slices.ContainsFunc(expected, func(m state.Member) bool { return m.Pod == state.PodAbsent && m.Problem == nil })
 }
 

@@ -62,9 +62,9 @@ func ReportPendingPodUpdate(c *state.Cluster) *decision.Decision {
 	}
 	for _, m := range c.Members {
 		if m.InPlaceChanges.Has(state.FieldResources) && len(notReady) > 0 {
-			return decision.WithReplaceAdvice(c, notReady, decision.AwaitListed(notReady, reason.UpdatingPods, fmt.Sprintf(
-				"%s of pod %q is updated once every voter is healthy and has caught up. Waiting for %s.",
-				m.InPlaceChanges, m.Name, c.ExplainNotReady(notReady))).Advise(advice.RevertSpecChange))
+			cause := explainWait(c, notReady, fmt.Sprintf("%s of pod %q is updated once every voter is healthy and has caught up", m.InPlaceChanges, m.Name))
+			return decision.WithReplaceAdvice(c, notReady, decision.AwaitListed(notReady, reason.UpdatingPods, cause).
+				Advise(advice.RevertSpecChange.If(state.FirstProblemReason(state.Replicas(notReady)) != "")))
 		}
 	}
 	return nil

@@ -193,20 +193,28 @@ func disruptionRank(c *state.Cluster, voter state.ListedMember) int {
 	}
 }
 
+// explainWait adds to the sentence about a pending step why the members are not ready. A problem comes first, because the user must act on it.
+func explainWait(c *state.Cluster, notReady []state.ListedMember, pending string) string {
+	cause := strings.TrimSuffix(c.ExplainNotReady(notReady), ".")
+	if state.FirstProblemReason(state.Replicas(notReady)) != "" {
+		return cause + ". " + pending
+	}
+	return pending + ". Waiting for " + cause
+}
+
 // restartVoter returns the next step in restarting a voter. No step is taken until all other voters serve and have
 // caught up.
 func restartVoter(c *state.Cluster, voter state.ListedMember) *decision.Decision {
 	requirement := fmt.Sprintf("must restart (%s)", voter.Replica.RestartChanges)
-	if voter.Replica.Pod != state.PodRunning || voter.Replica.Agent == nil {
-		return decision.AwaitListed([]state.ListedMember{voter}, reason.RollingOut,
-			fmt.Sprintf("%s %s. Waiting for %s. No other member restarts before.", voter, requirement, voter.Replica.NotReadyMessage()))
+	if self := []state.ListedMember{voter}; voter.Replica.Pod != state.PodRunning || voter.Replica.Agent == nil {
+		return decision.AwaitListed(self, reason.RollingOut, explainWait(c, self, fmt.Sprintf("%s %s", voter, requirement))+". No other member restarts before")
 	}
 	if voter.IsRunning() && voter.Replica.Agent.Etcd.Defragmenting {
 		return decision.Wait(reason.RollingOut, fmt.Sprintf("%s %s, once its database is defragmented.", voter, requirement))
 	}
 	if notReady := c.NotReadyVotersExcept(voter); len(notReady) > 0 {
 		d := decision.AwaitListed(notReady, reason.RollingOut,
-			fmt.Sprintf("%s %s, once every other voter is healthy and has caught up. Waiting for %s", voter, requirement, c.ExplainNotReady(notReady)))
+			explainWait(c, notReady, fmt.Sprintf("%s %s, once every other voter is healthy and has caught up", voter, requirement)))
 		if state.FirstProblemReason(state.Replicas(notReady)) != "" {
 			return d.Advise(advice.RevertSpecChange)
 		}

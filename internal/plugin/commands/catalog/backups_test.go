@@ -262,3 +262,14 @@ func TestListTwoHistories(t *testing.T) {
 		}
 	}
 }
+
+// TestRecoveryOfTwoHistories verifies that the advice for a recovery that would stop has no placeholders.
+func TestRecoveryOfTwoHistories(t *testing.T) {
+	recovery := &backupformat.Recovery{
+		Problem: "two histories", Reason: backupformat.CompetingTimelines, Advice: []string{"BootstrapArchivedHistory", "BootstrapOtherHistory"},
+		Histories: &backupformat.Point{Time: time.Date(2026, 11, 28, 3, 0, 2, 0, time.UTC), OtherHistory: "newest.u3"},
+	}
+	sess, _ := newSession(t, backupformat.Result{Recovery: recovery}, plugintest.NewStore("main"))
+	plugintest.Must(t, run(t.Context(), sess, options{cluster: "demo", timeout: time.Minute}))
+	plugintest.RequireOutput(t, sess, "etcdcluster.etcd.quorate.dev demo ", `"at":"2026-11-28T03:00:02Z"`, `"storedName":"newest.u3"`)
+}
