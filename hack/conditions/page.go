@@ -127,7 +127,7 @@ func (s section) readConstants(root string) ([]constant, error) {
 var (
 	keepLowercasePattern = regexp.MustCompile(`^(spec\.|etcd\b|cert-manager\b)`)
 	docLinkPattern       = regexp.MustCompile(`docs/([a-z-]+\.md)(#[a-z-]+)?`)
-	codePattern          = regexp.MustCompile(`\b((spec|status)\.[A-Za-z.]+[A-Za-z]|etcd\.quorate\.dev/[a-z-]+|node\.kubernetes\.io/[a-z-]+|` +
+	codePattern          = regexp.MustCompile(`\b((spec|status)\.[A-Za-z._]+[A-Za-z]|etcd\.quorate\.dev/[a-z-]+|node\.kubernetes\.io/[a-z-]+|` +
 		`kubectl [a-z]+( [-a-zA-Z/]+)*|etcdctl [a-z]+( [a-zA-Z]+)*)`)
 )
 

@@ -37,12 +37,12 @@ func TestMessagesNameWhatExists(t *testing.T) {
 		fieldPattern   = regexp.MustCompile(`(?:^|[^.\w])((?:spec|status)(?:\.[a-z]\w*)+)`)
 		editPattern    = regexp.MustCompile("(?i)\\b(?:set|correct|change|fix|raise|lower|remove) `?(spec[.\\w]*\\w)")
 		// These words show that the edit is made in an object that allows it.
-		otherObjectPattern = regexp.MustCompile(`(new|another) Etcd[A-Z]|spec.storeName of the EtcdCluster|misspelled, set .* in KIND NAME`)
+		otherObjectPattern = regexp.MustCompile(`(new|another) Etcd[A-Z]|spec.storeName.* (of|in) the EtcdCluster|misspelled, set .* in KIND NAME`)
 	)
 	root, immutable := newRootCommand(session.New(genericiooptions.IOStreams{})), readImmutableFields(t)
 	kinds := []any{
 		v1alpha1.EtcdCluster{}, v1alpha1.EtcdBackup{}, v1alpha1.EtcdBackupSchedule{}, v1alpha1.EtcdBackupStore{}, v1alpha1.EtcdRestore{}, v1alpha1.EtcdUser{},
-		corev1.Pod{}, corev1.Service{}, appsv1.StatefulSet{}, policyv1.PodDisruptionBudget{},
+		corev1.Pod{}, corev1.Service{}, corev1.ResourceQuota{}, corev1.PersistentVolume{}, appsv1.StatefulSet{}, policyv1.PodDisruptionBudget{},
 	}
 	for message, file := range readMessages(t) {
 		for _, named := range commandPattern.FindAllStringSubmatch(message, -1) {

@@ -103,7 +103,7 @@ var (
 var (
 	RecoverFromScheduledStore = define("RecoverFromScheduledStore", "To recover from the store that the schedule writes to, set {fields} in the EtcdCluster",
 		patchCluster(`spec.storeName="{store}"`, `spec.bootstrap.restore.storeName=null`))
-	RecoverNewestBackup = define("RecoverNewestBackup", "To recover the cluster's own newest backup, set spec.storeName to {store}, "+
+	RecoverNewestBackup = define("RecoverNewestBackup", "To recover the cluster's own newest backup, set spec.storeName to {store} in the EtcdCluster, "+
 		"and remove the fields of spec.bootstrap.restore that select a backup",
 		kubectl("patch "+thisCluster+` --type merge -p '{"spec":{"storeName":"{store}","bootstrap":{"restore":{"storeName":null,"backupName":null,`+
 			`"storedName":null,"claimName":null,"file":null,"at":null,"revision":null,"clusterName":null,"clusterNamespace":null,"allowUnprotected":null}}}}'`))

@@ -95,9 +95,9 @@ func TestExpandableStorageClass(t *testing.T) {
 // TestExpandableBeforeAdvice verifies that the StorageClass is known when the planner advises a larger volume, before the spec asks for one.
 func TestExpandableBeforeAdvice(t *testing.T) {
 	class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "fast"}, AllowVolumeExpansion: new(true)}
-	for _, status := range []memberapi.Etcd{{VolumeNearlyFull: true}, {DBSize: 200 << 20, Quota: 256 << 20}} {
+	for _, status := range []memberapi.Etcd{{VolumeNearlyFull: true}, {DBSize: 240 << 20, Quota: 256 << 20}} {
 		res := newUnreachableResult(nil, newPVC("data-demo-0"))
-		res.Observation.Members[0].Agent = &memberapi.Report{Etcd: &status}
+		res.Observation.Members[0].Agent, res.Desired.NewVolumeQuota = &memberapi.Report{Etcd: &status}, 256<<20
 		must(t, newTestObserver(nil, class).observePVCs(t.Context(), newCluster(), res))
 		if !res.Observation.Members[0].PVC.Expandable {
 			t.Errorf("the PVC is not expandable with %+v", status)
