@@ -22,11 +22,16 @@ import (
 )
 
 // fillUntilFull writes live keys until etcd refuses them, and returns the message that has the advice first.
-func (i *incident) fillUntilFull(want advice.Advice) message.Message {
+func (i *incident) fillUntilFull(want advice.Advice, otherReasons ...reason.Reason) message.Message {
 	i.t.Helper()
 	fill := i.fill(math.MaxInt)
 	i.waitFor("is full", func(o *v1alpha1.EtcdCluster) error {
 		fill()
+		for _, other := range otherReasons {
+			if checkCondition(o, o.Generation, v1alpha1.ConditionStalled, metav1.ConditionTrue, string(other)) == nil {
+				return nil
+			}
+		}
 		return checkCondition(o, o.Generation, v1alpha1.ConditionStalled, metav1.ConditionTrue, string(reason.NoSpace))
 	})
 	return i.waitForFirstAdvice(want)
@@ -51,7 +56,8 @@ func (i *incident) fullDatabaseOnFixedVolumes() {
 	i.run(raise.Command())
 	raise.Cured(i.waitForCure(keys))
 
-	move := cure.Follow(i.t, advice.MoveToLargerVolumes).Reached(i.fillUntilFull(advice.MoveToLargerVolumes))
+	// With this quota, either the database or the volume is full first.
+	move := cure.Follow(i.t, advice.MoveToLargerVolumes).Reached(i.fillUntilFull(advice.MoveToLargerVolumes, reason.VolumeNearlyFull))
 	i.run(move.Command("STORAGE_CLASS", i.createStorageClass("other", false)))
 	move.Cured(i.waitForCure(keys))
 }

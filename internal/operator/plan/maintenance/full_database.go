@@ -117,7 +117,8 @@ func RefusedWritesNote(c *state.Cluster, d decision.Decision) (n decision.Note) 
 		return n
 	}
 	const warning = "The database is full, and etcd refuses writes"
-	if absent := c.VotersOutOfQuorumExcept(0); len(absent) > 0 && !slices.ContainsFunc(c.Voters(), isDefragmenting) {
+	isPlanned := d.Reason == reason.RollingOut && c.OutageIsNew || slices.ContainsFunc(c.Voters(), isDefragmenting)
+	if absent := c.VotersOutOfQuorumExcept(0); len(absent) > 0 && !isPlanned {
 		n.Message = n.Warn(warning, fmt.Sprintf("Making room needs every voter, so %s must first come back or be replaced", state.JoinListedNames(absent)))
 	} else if d.Reason != reason.NoSpace {
 		n.Message = n.Warn(warning)
