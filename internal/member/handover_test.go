@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 
@@ -87,6 +88,41 @@ func TestHandoverUnderLoad(t *testing.T) {
 	}
 }
 
+// TestHandoverWaitsForNames verifies that the leadership stays while members cannot reach each other by name, and that a stopped
+// member is not waited for. A wrong port stands in for a stale DNS record.
+func TestHandoverWaitsForNames(t *testing.T) {
+	t.Parallel()
+	pods, processes := spawnFormedCluster(t, withSettings("election-timeout=3000"))
+	leader, followers := waitForLeader(t, pods)
+	successor, restarted := followers[0].report().Etcd.MemberID, followers[1]
+	processes[restarted].terminate(t)
+	restarted.config.Listen.Probe = 2383
+	process := restarted.spawnUntil(memberapi.StateRunning)
+	maintenance := pb.NewMaintenanceClient(leader.etcd().ActiveConnection()) // It does not repeat a request.
+	moveLeader := func() error {
+		_, err := maintenance.MoveLeader(t.Context(), &pb.MoveLeaderRequest{TargetID: uint64(successor)})
+		return err
+	}
+	w := startWriters(t, droppedWriteTimeout, restarted.etcd()) // Writes keep the member active in the leader's view.
+	waitFor(t, "a write", func() bool { return w.ackCount() > 0 })
+	if err := moveLeader(); err == nil || !strings.Contains(err.Error(), "cannot reach each other") {
+		t.Fatalf("got %v", err)
+	}
+	w.requireNoFailedWrite(t)
+
+	process.terminate(t)
+	waitFor(t, "the transfer", func() bool { return moveLeader() == nil })
+	if log := leader.terminateAndReadLog(processes[leader]); strings.Contains(log, "writes may hang") {
+		t.Error("the leader has waited for a stopped member until its timeout")
+	}
+}
+
+func (p *pod) terminateAndReadLog(member *process) string {
+	p.t.Helper()
+	member.terminate(p.t)
+	return string(member.ErrOut)
+}
+
 // requestHold asks for a hold as a leader does. The format is repeated here, because members of two releases must agree on it.
 func (p *pod) requestHold(key []byte, term uint64) int {
 	p.t.Helper()
@@ -122,7 +158,7 @@ func TestHoldIsLimited(t *testing.T) {
 	locks := v3lockpb.NewLockClient(c.ActiveConnection())
 	p.succeed(locks.Lock(t.Context(), &v3lockpb.LockRequest{Name: []byte("lock")}))
 	go func() { _, _ = locks.Lock(t.Context(), &v3lockpb.LockRequest{Name: []byte("lock")}) }() // This waiter is not in flight.
-	waitFor(t, "a read and a renewal early in a hold", func() bool { // A busy machine may need several attempts.
+	waitFor(t, "a read and a renewal early in a hold", func() bool {                            // A busy machine may need several attempts.
 		start := time.Now()
 		if status := p.requestHold(key, term); status != http.StatusOK {
 			t.Fatalf("a member's request: %d", status)
@@ -185,9 +221,8 @@ func TestAllMembersStopQuickly(t *testing.T) {
 		for _, p := range followers {
 			must(t, processes[p].Signal(syscall.SIGSTOP))
 		}
-		processes[leader].terminate(t)
-		// The log is used, because a duration would include the stalls of a busy machine.
-		if log := string(processes[leader].ErrOut); strings.Count(log, "leadership transfer starting") != 1 || !strings.Contains(log, "no member has taken over") {
+		log := leader.terminateAndReadLog(processes[leader]) // A duration would include the stalls of a busy machine.
+		if strings.Count(log, "leadership transfer starting") != 1 || !strings.Contains(log, "no member has taken over") {
 			t.Errorf("want one attempt, which ends after %v:\n%s", server.MaxTransferWait, log)
 		}
 	})

@@ -45,11 +45,13 @@ func (m *Member) probeHandler() http.Handler {
 		}
 		writeProbeResponse(w, status, text)
 	})
-	mux.HandleFunc("POST "+server.HoldPath, func(w http.ResponseWriter, r *http.Request) {
-		if s := m.View().Server; s != nil {
-			s.ServeHold(w, r)
-		}
-	})
+	for _, path := range []string{server.ReachPath, server.HoldPath} {
+		mux.HandleFunc("POST "+path, func(w http.ResponseWriter, r *http.Request) {
+			if s := m.View().Server; s != nil {
+				s.ServeLeader(w, r)
+			}
+		})
+	}
 	metrics := http.NewServeMux()
 	etcdhttp.HandleMetrics(metrics) // the process's registry, with the metrics of etcd, Go and the agent
 	mux.Handle("/metrics", limitScrapes(metrics))

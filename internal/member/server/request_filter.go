@@ -24,7 +24,9 @@ func (s *Server) interceptRequest(ctx context.Context, request any, info *grpc.U
 		return s.filter.ServeUnary(ctx, info.FullMethod, r, func(ctx context.Context, _ any) (any, error) { return s.Scanner.ServeHashKV(ctx, r, next) })
 	case *etcdserverpb.MoveLeaderRequest:
 		return s.filter.ServeUnary(ctx, info.FullMethod, r, func(ctx context.Context, _ any) (any, error) {
-			s.prepareMoveLeader(ctx, etcd.MemberID(r.TargetID))
+			if err := s.prepareMoveLeader(ctx, etcd.MemberID(r.TargetID)); err != nil {
+				return nil, err
+			}
 			return next(ctx, r)
 		})
 	}

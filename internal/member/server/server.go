@@ -40,6 +40,8 @@ type Server struct {
 	gateOpened atomic.Bool // see OpenGate
 	fence      fenceState
 
+	transferPostponedAt atomic.Pointer[time.Time] // see awaitConnectedVoters
+
 	disk        stallDetector
 	progress    progressTracker
 	termStart   termStart
