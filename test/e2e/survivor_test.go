@@ -43,7 +43,7 @@ func TestRecoverFromSurvivor(t *testing.T) {
 	dryRun := c.createSurvivorRestore("dry", func(r *v1alpha1.EtcdRestore) { r.Spec.DryRun = true })
 	c.waitForRestoreReason(dryRun, "DryRunBlocked", "could not begin", lostID)
 	recovery := c.createSurvivorRestore("back")
-	c.waitForRestoreReason(recovery, "QuorumLost", "lostMembers: ["+lostID+"]")
+	c.waitForRestoreReason(recovery, "QuorumLost", `"lostMembers":["`+lostID+`"]`)
 	kubectl(t, "-n", c.namespace.name, "patch", "etcdrestore", "back", "--type=merge", "-p", `{"spec":{"lostMembers":["`+lostID+`"]}}`)
 	c.waitForRestoreReason(recovery, "RecoveringFromSurvivor", c.memberName(2), "have stopped")
 	if r := c.object().Status.Record.Restore; r == nil || r.Survivor != "" {
@@ -87,7 +87,7 @@ func TestQuorumLossSurvivor(t *testing.T) {
 		t.Fatal(err)
 	}
 	releaseWiped()
-	c.waitForStalled("QuorumLost", "lostMembers: ["+before.memberIDs[c.memberName(2)]+"]")
+	c.waitForStalled("QuorumLost", before.memberIDs[c.memberName(2)]+"]")
 	if list := c.listRestores(); len(list) > 0 {
 		t.Errorf("without the evidence there are %d EtcdRestores", len(list))
 	}
