@@ -48,7 +48,7 @@ func New(address, serverName string, tlsConfig *tls.Config, timeout time.Duratio
 		})
 	}
 	dialOnce := func(ctx context.Context) (net.Conn, error) { return bounds.Dial(ctx, hostPort) }
-	dialWithRetry := func(ctx context.Context) (net.Conn, error) { return awaitConnection(ctx, hostPort, connectTimeout) }
+	dialWithRetry := func(ctx context.Context) (net.Conn, error) { return awaitConnection(ctx, dialOnce, connectTimeout) }
 	dialUnlimited := func(ctx context.Context) (net.Conn, error) {
 		return (&net.Dialer{Timeout: timeout}).DialContext(ctx, "tcp", hostPort)
 	}
