@@ -1,4 +1,4 @@
-# Tests of a pull request, and of a release. Each step is a make target that also runs on your machine.
+# A pull request gets the stages of .ci/run; main and a release get those of `make test-all`. hack/make/stages.mk lists them.
 name: test
 on:
   pull_request:
@@ -7,34 +7,62 @@ on:
   workflow_call:
 permissions:
   contents: read
+defaults:
+  run:
+    shell: bash # with pipefail
 concurrency:
-  group: test-${{ github.ref }}
+  group: test-${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: true
 jobs:
+  stages:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      matrix: ${{ steps.list.outputs.matrix }}
+    steps:
+    - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      with:
+        persist-credentials: false
+    - id: list
+      run: make stages-matrix | sed 's/^/matrix=/' >>"$GITHUB_OUTPUT"
+      env:
+        TIERS: ${{ github.event_name == 'pull_request' && 'test test-ci' || 'test-all' }}
   make:
+    name: ${{ matrix.stage }}
+    needs: [stages]
     strategy:
       fail-fast: false
       matrix:
-        target: [test, lint, test-unit, test-demo, test-simulator, test-race, test-manifests, test-stores, test-page, test-lines, test-api, test-api-oldest,
-          test-release]
+        include: ${{ fromJSON(needs.stages.outputs.matrix) }}
     runs-on: ubuntu-24.04
+    continue-on-error: ${{ matrix.optional }}
+    timeout-minutes: 200 # a job that reaches this limit counts as cancelled, even if it is optional, so the step has a lower one
     steps:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with:
         fetch-depth: 0 # lint compares the CRDs with the last tag
+        persist-credentials: false
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
       with:
         go-version: 1.26.x
         check-latest: true
-    # test-stores installs SeaweedFS with micromamba.
+    # Some stages install programs from conda-forge.
     - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
       with:
         init-shell: none
-    - run: make ${{ matrix.target }}
+    # Chromium's sandbox and the tests of full volumes need user namespaces, which Ubuntu restricts.
+    - run: sudo sysctl --ignore --write kernel.apparmor_restrict_unprivileged_userns=0
+    - if: matrix.stage == 'test-manifests'
+      run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends prometheus
+    - run: ${{ matrix.root && 'sudo env "PATH=$PATH:/usr/sbin:/sbin"' || '' }} make ${{ matrix.stage }}
+      timeout-minutes: ${{ startsWith(matrix.stage, 'e2e') && 190 || 90 }}
   kind:
     runs-on: ubuntu-24.04
+    timeout-minutes: 45
     steps:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      with:
+        persist-credentials: false
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
       with:
         go-version: 1.26.x

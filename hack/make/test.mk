@@ -1,4 +1,4 @@
-# The three tiers of tests: `make test`, .ci/run and `make test-all`. Each stage of a tier is a target that also runs alone.
+# The stages of tests. stages.mk arranges them in tiers.
 
 api_packages := ./controllers/... ./test/api/... ./cmd/backup
 race_packages := ./internal/member/... ./cmd/member ./controllers/...
@@ -13,26 +13,6 @@ export QUORATE_MEMBER_SWEEP ?= $(shell date +%-j)
 # A prefix for commands that start busy servers. It sets a timer slack of 2 ms, like `quorate-cluster tune throughput`, and makes
 # garbage collection less frequent.
 throughput := { echo 2000000 >/proc/self/timerslack_ns; } 2>/dev/null || true; $(fewer_collections)
-
-# $(call run_stages,TARGETS) makes each target, continues after a failure, and lists the results.
-run_stages = MAKE="$(MAKE)" hack/make/stages.sh $@ $(1)
-
-# test-embedded mostly waits, so the API tests run at the same time.
-.PHONY: test
-test: linux-check ## Run the short unit tests, the core API tests, and end-to-end tests on the embedded Kubernetes; needs no root
-	@$(call run_stages,test-short "test-api-core | test-embedded")
-
-.PHONY: test-ci
-test-ci: ## Run CI's additional stages: linters, slow tests, API tests, simulator, the page in a browser, the promises on real kubelets; needs root
-	@$(call run_stages,lint test-slow test-api-short test-crds-oldest test-simulator-short test-fleet-short test-page test-kubernetes-storage \
-		test-embedded-nodes e2e-promises)
-
-# The stages on the left of the | mostly wait for Kubernetes, so those on the right run at the same time.
-.PHONY: test-all
-test-all: ## Run every stage at full length; needs root
-	@$(call run_stages,test-programs lint test-simulator test-race test-unit test-fleet test-page test-demo test-embedded test-embedded-nodes \
-		test-robustness test-move test-applications test-power-cuts \
-		"test-docs e2e-serial | test-api test-api-oldest test-manifests test-stores test-kubernetes-storage test-lines test-release" e2e-parallel)
 
 # Binaries that concurrent stages would otherwise build or install twice.
 .PHONY: test-programs
