@@ -4,6 +4,7 @@ package etcdline
 
 import (
 	"net/http"
+	"strings"
 
 	"github.com/grpc-ecosystem/grpc-gateway/v2/runtime"
 	"go.etcd.io/etcd/server/v3/etcdserver"
@@ -16,12 +17,21 @@ type gatewayMux = runtime.ServeMux
 
 // newGatewayMux returns a mux that encodes JSON as etcd does: with protobuf field names and without zero values.
 func newGatewayMux() *gatewayMux {
-	return runtime.NewServeMux(runtime.WithMarshalerOption(runtime.MIMEWildcard, &runtime.HTTPBodyMarshaler{
+	return runtime.NewServeMux(runtime.WithIncomingHeaderMatcher(matchHeader), runtime.WithMarshalerOption(runtime.MIMEWildcard, &runtime.HTTPBodyMarshaler{
 		Marshaler: &runtime.JSONPb{
 			MarshalOptions:   protojson.MarshalOptions{UseProtoNames: true},
 			UnmarshalOptions: protojson.UnmarshalOptions{DiscardUnknown: true},
 		},
 	}))
+}
+
+// matchHeader passes a header Grpc-Metadata-NAME on as the metadata NAME. etcd's clients and the request filter rely on that, but
+// newer gateways than etcd's no longer do it by default.
+func matchHeader(key string) (string, bool) {
+	if name, ok := strings.CutPrefix(key, runtime.MetadataHeaderPrefix); ok {
+		return name, true
+	}
+	return runtime.DefaultHeaderMatcher(key)
 }
 
 // HandleVersion registers /version and /debug/vars.

@@ -32,6 +32,9 @@ func (f *Filter) ServerOptions() []grpc.ServerOption {
 
 // screenCall sees the headers of a call, on the goroutine that reads its connection.
 func (f *Filter) screenCall(ctx context.Context, info *tap.Info) (context.Context, error) {
+	if ctx.Value(callKey{}) != nil { // Since 1.86, gRPC also shows here the calls behind an HTTP server, which WrapScreen has seen.
+		return ctx, nil
+	}
 	from, _ := peer.FromContext(ctx)
 	conn := clientconn.FromAddr(from.Addr)
 	if conn == nil { // The JSON gateway calls for a request that WrapScreen has charged.
