@@ -6,9 +6,13 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"net"
 	"net/http"
+	"net/http/httputil"
+	"net/url"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -88,6 +92,39 @@ func TestHandoverUnderLoad(t *testing.T) {
 	}
 }
 
+// TestHandoverWithSlowFollower verifies that a leader that gets SIGTERM waits for a follower that it reaches only slowly, as on a busy node.
+func TestHandoverWithSlowFollower(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it starts four member processes")
+	}
+	t.Parallel()
+	pods, processes := spawnFormedCluster(t, withLongElectionTimeout)
+	leader, followers := waitForLeader(t, pods)
+	slow := followers[0]
+	processes[slow].terminate(t)
+	slow.config.Listen.Probe = 2383
+	slow.spawnUntil(memberapi.StateRunning)
+	listener, err := net.Listen("tcp", slow.host+":2381")
+	must(t, err)
+	var asked atomic.Bool
+	proxy := &http.Server{ReadHeaderTimeout: time.Minute, Handler: &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
+		if r.SetURL(&url.URL{Scheme: "http", Host: slow.host + ":2383"}); r.In.URL.Path == server.HoldPath {
+			time.Sleep(250 * time.Millisecond)
+			asked.Store(r.In.Context().Err() == nil)
+		}
+	}}}
+	go func() { _ = proxy.Serve(listener) }()
+	t.Cleanup(func() { _ = proxy.Close() })
+
+	w := startBusyWriters(t, slow)
+	w.awaitMoreWrites(t)
+	processes[leader].terminate(t)
+	w.requireNoFailedWrite(t)
+	if !asked.Load() {
+		t.Error("the leader has not waited for the follower")
+	}
+}
+
 // TestHandoverWaitsForNames verifies that the leadership stays while members cannot reach each other by name, and that a stopped
 // member is not waited for. A wrong port stands in for a stale DNS record.
 func TestHandoverWaitsForNames(t *testing.T) {
@@ -112,7 +149,7 @@ func TestHandoverWaitsForNames(t *testing.T) {
 
 	process.terminate(t)
 	waitFor(t, "the transfer", func() bool { return moveLeader() == nil })
-	if log := leader.terminateAndReadLog(processes[leader]); strings.Contains(log, "writes may hang") {
+	if log := leader.terminateAndReadLog(processes[leader]); strings.Contains(log, "cannot reach each other on the port") {
 		t.Error("the leader has waited for a stopped member until its timeout")
 	}
 }

@@ -13,8 +13,9 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// maxHold ends a hold if no new leader appears.
-const maxHold = 800 * time.Millisecond
+// maxHold ends a hold if no new leader appears. It covers the half second for which the leader waits for the other members, and
+// the default election timeout, after which raft abandons a transfer and accepts proposals again.
+const maxHold = 1500 * time.Millisecond
 
 // allProposals is the size of Filter.proposals. A proposal in flight takes 1, and a hold takes all. The semaphore serves its
 // callers in order, so a hold delays new proposals while it still waits for those in flight.

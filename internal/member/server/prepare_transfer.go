@@ -28,9 +28,9 @@ const (
 )
 
 const (
-	// maxHoldWait is how long the leader waits for the proposals in flight. It is enough for them to reach its log, and from
-	// there they survive the transfer.
-	maxHoldWait = 200 * time.Millisecond
+	// maxHoldWait is how long the leader waits for the hold to begin, and for the proposals in flight to reach its log. That takes
+	// milliseconds, but much longer on a node that a drain keeps busy. The rest of MaxTransferWait is for the election.
+	maxHoldWait = MaxTransferWait / 2
 	// reachTimeout limits one attempt to reach a voter. The former address of a pod usually gives no answer at all.
 	reachTimeout = 500 * time.Millisecond
 	// maxReachWait is how long one MoveLeader request waits for the names. The operator gives up after five seconds.
@@ -64,12 +64,14 @@ func (s *Server) awaitConnectedVoters(ctx context.Context) error {
 }
 
 // holdAllProposals makes every member hold new proposals until it sees a new leader, and waits for those in flight. A member
-// that is not reached is as well off as on plain etcd, so no failure is reported.
+// that is not reached is as well off as on plain etcd, so the transfer proceeds.
 func (s *Server) holdAllProposals(ctx context.Context, progress raftProgress) {
 	ctx, cancel := context.WithTimeout(ctx, maxHoldWait)
 	defer cancel()
 	drained := s.filter.HoldProposals()
-	s.askVoters(ctx, progress, HoldPath, maxHoldWait)
+	if !s.askVoters(ctx, progress, HoldPath, maxHoldWait) {
+		s.GetLogger().Warn("a member has not confirmed in time that it holds its writes; they may hang while the leadership moves")
+	}
 	select {
 	case <-drained:
 	case <-ctx.Done():
