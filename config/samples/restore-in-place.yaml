@@ -8,7 +8,7 @@ metadata:
 spec:
   clusterName: demo
   # Nothing happens until you name the timeline whose data you give up:
-  #   kubectl get etcd demo -o jsonpath='{.status.clusterID}'
+  #   kubectl get etcdcluster demo -o jsonpath='{.status.clusterID}'
   # replacesTimeline: "cdf818194e3a8c32"
   source: Backup
   backup:

@@ -70,7 +70,8 @@ func newCurrentContextProvider() *provider {
 		description:    "the current context of kubectl",
 		setupSteps:     []step{{"Check the context", checkCurrentContext}},
 		operatorID:     func(context.Context) (string, error) { return "", nil },
-		cleanupCommand: "kubectl delete -f " + scheduleManifest + " --wait=false && kubectl delete etcd " + clusterName + " && kubectl delete -k config/uninstall",
+		cleanupCommand: "kubectl delete -f " + scheduleManifest + " --wait=false && kubectl delete etcdcluster " + clusterName +
+			" && kubectl delete -k config/uninstall",
 	}
 }
 
@@ -121,7 +122,7 @@ func (p *provider) nextCommands() []string {
 		commands = append(commands, "export PATH="+shellPath(p.kubectl.dir)+`:"$PATH"`)
 	}
 	return append(commands,
-		"kubectl get etcd,pods",
+		"kubectl get etcdcluster,pods",
 		"# Make a backup, and verify it by a restore",
 		"kubectl apply -f config/samples/backup.yaml",
 		"kubectl wait etcdbackup/demo-first --for=condition=Complete --timeout=2m",

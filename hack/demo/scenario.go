@@ -144,7 +144,7 @@ func (d *demo) rollOut(ctx context.Context) error {
 		snapshotCount = 6000
 	}
 	patch := fmt.Sprintf(`{"spec":{"etcd":{"snapshotCount":%d}}}`, snapshotCount)
-	if err := d.kubectl.printAndRun(ctx, "patch", "etcd", clusterName, "--type=merge", "-p", patch); err != nil {
+	if err := d.kubectl.printAndRun(ctx, "patch", "etcdcluster", clusterName, "--type=merge", "-p", patch); err != nil {
 		return err
 	}
 	if err := d.waitUntilReady(ctx, member{}); err != nil {

@@ -105,7 +105,7 @@ func (e *emergency) replaceMember() {
 		return nil
 	})
 	assertContains(e.t, e.run("kubectl quorate status demo", mayNeedAction), "demo-1")
-	assertContains(e.t, e.run("kubectl describe etcd demo"), "demo-1")
+	assertContains(e.t, e.run("kubectl describe etcdcluster demo"), "demo-1")
 	e.run("kubectl quorate replace demo demo-1", "--yes --wait=false")
 	e.replace("NODE", node)
 	e.run("kubectl delete node NODE", "--dry-run=server") // Other tests use the node. TestNodeRemoved really removes one.
@@ -210,7 +210,7 @@ func (e *emergency) raiseQuota() {
 		size = "1Gi"
 	}
 	e.replace("25Gi", size, "12Gi", "64Mi")
-	e.run(`kubectl patch etcd demo --type merge -p '{"spec": {"storage": {"size": "25Gi"}, "etcd": {"quotaBackend": "12Gi"}}}'`)
+	e.run(`kubectl patch etcdcluster demo --type merge -p '{"spec": {"storage": {"size": "25Gi"}, "etcd": {"quotaBackend": "12Gi"}}}'`)
 	c.waitForReady()
 	c.writeKeys("after", 5).verify()
 	keys.verify()

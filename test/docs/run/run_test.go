@@ -26,7 +26,8 @@ var cleanupAfter = map[string]string{
 	// docs/backup.md creates the same schedule, for a new cluster.
 	"README.md": "kubectl delete etcdbackupschedule,etcdbackup --all --cascade=foreground",
 	// The later pages assume a cluster without authentication.
-	"docs/clients.md": "kubectl delete etcduser app\nkubectl delete etcd demo\nkubectl delete pvc,secret -l etcd.quorate.dev/cluster=demo --ignore-not-found",
+	"docs/clients.md": "kubectl delete etcduser app\nkubectl delete etcdcluster demo\n" +
+		"kubectl delete pvc,secret -l etcd.quorate.dev/cluster=demo --ignore-not-found",
 	// The restore's Jobs mount the PVC that docs/restore.md deletes.
 	"docs/backup.md": "kubectl delete etcdrestore --all",
 }
@@ -50,7 +51,7 @@ func TestCommands(t *testing.T) {
 	for _, path := range pageOrder {
 		t.Run(path, func(t *testing.T) {
 			if path == "docs/certificates.md" || path == "docs/observe.md" {
-				shell.run(t, "kubectl apply -f config/samples/etcdcluster.yaml\nkubectl wait etcd/demo --for=condition=Ready --timeout=3m")
+				shell.run(t, "kubectl apply -f config/samples/etcdcluster.yaml\nkubectl wait etcdcluster/demo --for=condition=Ready --timeout=3m")
 			}
 			for _, block := range byPath[path].Blocks {
 				if block.IsRunnable() {
