@@ -67,9 +67,9 @@ func newBuiltinProvider(description, stateDir, operatorFile string, setupSteps .
 // newCurrentContextProvider returns the cluster of kubectl's current context. Its nodes must be able to get the images.
 func newCurrentContextProvider() *provider {
 	return &provider{
-		description:    "the current context of kubectl",
-		setupSteps:     []step{{"Check the context", checkCurrentContext}},
-		operatorID:     func(context.Context) (string, error) { return "", nil },
+		description: "the current context of kubectl",
+		setupSteps:  []step{{"Check the context", checkCurrentContext}},
+		operatorID:  func(context.Context) (string, error) { return "", nil },
 		cleanupCommand: "kubectl delete -f " + scheduleManifest + " --wait=false && kubectl delete etcdcluster " + clusterName +
 			" && kubectl delete -k config/uninstall",
 	}
