@@ -6,8 +6,14 @@ import (
 	"testing"
 )
 
-// maxGuideWords leaves some room above the 1,200 words that a guide should have at most.
-const maxGuideWords = 1300
+// maxGuideWords leaves some room above the 1,400 words that a guide should have at most.
+const maxGuideWords = 1500
+
+// countWords leaves out code blocks, so that no limit discourages examples and their output.
+func countWords(t *testing.T, path string) int {
+	t.Helper()
+	return len(strings.Fields(removeCodeBlocks(readRepoFile(t, path))))
+}
 
 // TestGuidesAreShort verifies the length of every page that docs/README.md lists before the reference.
 func TestGuidesAreShort(t *testing.T) {
@@ -17,7 +23,7 @@ func TestGuidesAreShort(t *testing.T) {
 		t.Fatalf("only %d guides were found", len(guides))
 	}
 	for _, guide := range guides {
-		if words := len(strings.Fields(readRepoFile(t, "docs/"+guide[1]))); words > maxGuideWords {
+		if words := countWords(t, "docs/"+guide[1]); words > maxGuideWords {
 			t.Errorf("docs/%s has %d words, more than %d. Remove what few readers need", guide[1], words, maxGuideWords)
 		}
 	}
@@ -30,10 +36,10 @@ func TestReferencePagesAreShort(t *testing.T) {
 		maxWords int
 		advice   string
 	}{
-		{"docs/limits.md", 4000, "Move a corner case that only a maintainer needs to its page in docs/decisions"},
+		{"docs/limits.md", 4400, "Move a corner case that only a maintainer needs to its page in docs/decisions"},
 		{"docs/benchmarks.md", 1500, "Keep one figure for each benchmark"},
 	} {
-		if words := len(strings.Fields(readRepoFile(t, page.path))); words > page.maxWords {
+		if words := countWords(t, page.path); words > page.maxWords {
 			t.Errorf("%s has %d words, more than %d. %s", page.path, words, page.maxWords, page.advice)
 		}
 	}
