@@ -1,4 +1,4 @@
-# Advisories appear without a commit, so this runs every day.
+# Advisories and patches of etcd appear without a commit, so this runs every day.
 name: vulnerabilities
 on:
   schedule:
@@ -18,3 +18,16 @@ jobs:
         go-version: 1.26.x
         check-latest: true
     - run: make vulncheck
+  etcd-patches:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+    - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      with:
+        persist-credentials: false
+    - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+      with:
+        go-version: 1.26.x
+        check-latest: true
+        cache: false
+    - run: make check-etcd-patches

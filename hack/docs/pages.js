@@ -2,7 +2,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 
-export const repoURL = "https://github.com/quorate/quorate";
+export const repoURL = `https://github.com/${process.env.REPOSITORY}`;
 export const repoRoot = fileURLToPath(new URL("../..", import.meta.url));
 export const docsDir = path.join(repoRoot, "docs");
 

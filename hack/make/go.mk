@@ -1,7 +1,7 @@
 # How everything in Go is built, tested and linted here. A package is compiled once for each set of flags, so there is one:
 # whatever adds a flag that reaches packages (-race, -gcflags, other tags' dependencies) pays for a compilation of its own.
 
-ifneq ($(filter-out help docker-check docker-images,$(MAKECMDGOALS)),)
+ifneq ($(filter-out help docker-check docker-images docs site,$(MAKECMDGOALS)),)
 $(if $(shell command -v go),,$(error Go is missing: install Go 1.26 or newer from https://go.dev/dl))
 endif
 

@@ -167,7 +167,8 @@ func priceRehearsal(measured time.Duration, err error) time.Duration {
 
 // rehearseLeaseChecks returns the time in which etcd checks the permission for every key of a lease, again for each put.
 //
-// Affects: 3.5, 3.6 and 3.7.
+// Affects: etcd 3.5, 3.6 and 3.7.
+// Tests: TestTimeShare/large_lease.
 func (f *Filter) rehearseLeaseChecks(r *request, id int64, puts int) time.Duration {
 	found, err := f.etcd.LeaseTimeToLive(AsRoot(r.ctx), &pb.LeaseTimeToLiveRequest{ID: id, Keys: true})
 	return priceRehearsal(time.Duration(puts)*measureCPU(func() {

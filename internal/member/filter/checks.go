@@ -9,7 +9,7 @@ type check struct {
 }
 
 // checks lists all checks in order. The comment of a check that works around a defect of etcd has a line "Affects:" with
-// the releases. Delete the check when no supported release is among them.
+// the releases, which hack/defects describes. Delete the check when no supported release is among them.
 var checks = []check{
 	// Who is served.
 	{"member-stopping", (*Filter).checkStopping},

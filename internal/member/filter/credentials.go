@@ -188,7 +188,8 @@ func (f *Filter) requireCatchUp(ctx context.Context) error {
 // confirmAdministrator keeps a revoked administrator from acting through a member that is behind. etcd notices an old auth revision
 // only for keys. Methods that concern only this member stay available without a quorum, because a rescue needs them.
 //
-// Affects: 3.5, 3.6 and 3.7.
+// Affects: etcd 3.5, 3.6 and 3.7.
+// Tests: TestRevokedWhileWaiting/on_a_lagging_follower.
 func (f *Filter) confirmAdministrator(r *request) error {
 	isPermanent := !r.caller.hasToken && r.caller.name == etcd.Root
 	switch audience := audiences[r.method]; {
@@ -228,7 +229,8 @@ func (f *Filter) checkGate(r *request) error {
 // checkCredentials limits a stranger to the public methods. etcd asks whether a user still exists only for
 // keys and administration.
 //
-// Affects: 3.5, 3.6 and 3.7.
+// Affects: etcd 3.5, 3.6 and 3.7.
+// Tests: TestHostileClient/deleted_user.
 func (f *Filter) checkCredentials(r *request) error {
 	if audiences[r.method] == everybody {
 		return nil

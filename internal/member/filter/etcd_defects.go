@@ -19,7 +19,8 @@ import (
 
 // deduplicateWatchFilters keeps one filter of each kind. etcd runs the whole list for each event, while all writes wait.
 //
-// Affects: 3.5, 3.6 and 3.7.
+// Affects: etcd 3.5, 3.6 and 3.7.
+// Tests: TestWatchFiltersAreDeduplicated.
 func (f *Filter) deduplicateWatchFilters(r *request) error {
 	watch, _ := r.message.(*pb.WatchRequest)
 	if create := watch.GetCreateRequest(); len(create.GetFilters()) > 1 {
@@ -40,7 +41,8 @@ var (
 // checkEnums refuses values that etcd's API does not define. etcd panics on some of them at once, and on all of them when
 // it scans its log for a downgrade.
 //
-// Affects: 3.5 (sort options: https://github.com/etcd-io/etcd/issues/13554); 3.5, 3.6 and 3.7 (the others).
+// Affects: etcd 3.5 (sort options: https://github.com/etcd-io/etcd/issues/13554); 3.5, 3.6 and 3.7 (the others).
+// Tests: TestHostileClient/requests_that_etcd_mishandles.
 func (f *Filter) checkEnums(r *request) (err error) {
 	require := func(names map[int32]string, value int32, refusal error) {
 		if names[value] == "" {
@@ -70,7 +72,8 @@ func (f *Filter) checkEnums(r *request) (err error) {
 // checkPutsAgainstDeletes refuses a transaction that may both put and delete a key. etcd forbids that too, but its check is
 // incomplete. Such a key can crash every member, or vanish at the next compaction.
 //
-// Affects: 3.5, 3.6 and 3.7 (https://github.com/etcd-io/etcd/pull/22395 covers a part).
+// Affects: etcd 3.5, 3.6 and 3.7 (https://github.com/etcd-io/etcd/pull/22395 covers a part).
+// Tests: TestHostileClient/requests_that_etcd_mishandles, TestPutsAgainstDeletes.
 func (f *Filter) checkPutsAgainstDeletes(r *request) (err error) {
 	walk(r.message, func(part any) {
 		if txn, ok := part.(*pb.TxnRequest); ok && err == nil && (deletesPutKey(txn.GetSuccess()) || deletesPutKey(txn.GetFailure())) {
@@ -126,7 +129,9 @@ var errPastRead = status.Error(codes.InvalidArgument,
 // checkPastReads refuses a write together with a read that a compaction can make fail. Only the member that responds
 // performs the read, so the other members would apply the write without it.
 //
-// Affects: 3.5 and 3.6 (https://github.com/etcd-io/etcd/issues/18667).
+// Affects: etcd 3.5 and 3.6.
+// Reported: https://github.com/etcd-io/etcd/issues/18667
+// Tests: TestHostileClient/requests_that_etcd_mishandles.
 func (f *Filter) checkPastReads(r *request) error {
 	txn, _ := r.message.(*pb.TxnRequest)
 	readsPast := func(op *pb.RequestOp) bool { return op.GetRequestRange().GetRevision() != 0 }
@@ -152,7 +157,8 @@ var errInvalidName = status.Error(codes.InvalidArgument, "etcdserver: the name o
 // checkAuthNames refuses the names of users and roles that make every member exit: a long one when it is applied, and one
 // that is not UTF-8 when etcd 3.7 reads it after an upgrade.
 //
-// Affects: 3.5, 3.6 and 3.7 (length); 3.5 and 3.6 (encoding).
+// Affects: etcd 3.5, 3.6 and 3.7 (length); 3.5 and 3.6 (encoding).
+// Tests: TestLongAuthNames, TestHostileClient/requests_that_etcd_mishandles.
 func (f *Filter) checkAuthNames(r *request) error {
 	var names [3]string
 	if m, ok := r.message.(interface{ GetName() string }); ok {
@@ -177,7 +183,8 @@ func (f *Filter) checkAuthNames(r *request) error {
 
 // checkDowngrade refuses to begin a downgrade of etcd 3.5, whose members would exit and never start again.
 //
-// Affects: 3.5.
+// Affects: etcd 3.5.
+// Tests: TestHostileClient/requests_that_etcd_mishandles.
 func (f *Filter) checkDowngrade(r *request) error {
 	if m, ok := r.message.(*pb.DowngradeRequest); ok && m.Action == pb.DowngradeRequest_ENABLE && etcdline.BinaryVersion().Minor == 5 {
 		return rpctypes.ErrGRPCInvalidDowngradeTargetVersion
@@ -187,7 +194,8 @@ func (f *Filter) checkDowngrade(r *request) error {
 
 // mergeUnknownServices gives all unknown services one name, because gRPC's health server never forgets a name that was watched.
 //
-// Affects: 3.5, 3.6 and 3.7.
+// Affects: gRPC-Go.
+// Tests: TestStrangerIsBounded/health.
 func (f *Filter) mergeUnknownServices(r *request) error {
 	if m, ok := r.message.(*grpc_health_v1.HealthCheckRequest); ok && m.Service != "" {
 		m.Service = "unknown"

@@ -265,7 +265,8 @@ var ErrStopping = status.Error(codes.Unavailable, "etcdserver: member is stoppin
 // checkStopping refuses the requests on which etcd would panic: first because the member is missing from its own member
 // list, and later because the database is closed.
 //
-// Affects: 3.5, 3.6 and 3.7.
+// Affects: etcd 3.5, 3.6 and 3.7.
+// Tests: TestRemovedMemberSurvivesRequests.
 func (f *Filter) checkStopping(*request) error {
 	if f.member.IsRemovedOrStopping() {
 		return ErrStopping

@@ -30,7 +30,11 @@ func (f *Filter) ServerOptions() []grpc.ServerOption {
 	}
 }
 
-// screenCall sees the headers of a call, on the goroutine that reads its connection.
+// screenCall sees the headers of a call, on the goroutine that reads its connection. It leaves the refusal of a stranger's call
+// with a deadline to the handler. After an error from an InTapHandle, gRPC keeps the context until its deadline, which may be years away.
+//
+// Affects: gRPC-Go.
+// Tests: TestStrangerIsBounded/long_deadlines.
 func (f *Filter) screenCall(ctx context.Context, info *tap.Info) (context.Context, error) {
 	from, _ := peer.FromContext(ctx)
 	conn := clientconn.FromAddr(from.Addr)
@@ -44,7 +48,6 @@ func (f *Filter) screenCall(ctx context.Context, info *tap.Info) (context.Contex
 	}
 	id := takeIdentity(conn, info.FullMethodName, grpcTokenHeaders, info.Header.Get, info.Header.Delete)
 	c, err := f.screen(ctx, id, info.FullMethodName, info.Header, grpcCallCost)
-	// After an error from here, gRPC keeps the context until its deadline, which a stranger may set to years.
 	if _, hasDeadline := ctx.Deadline(); err != nil && (!hasDeadline || c.caller.authenticated) {
 		c.End()
 		return ctx, err
@@ -70,7 +73,8 @@ func cleanMetadata(c *caller, get func(string) []string, remove func(string)) {
 
 // isUnknownAPIVersion selects the values of a header that must be dropped, because etcd keeps a metric for each value.
 //
-// Affects: 3.5, 3.6 and 3.7.
+// Affects: etcd 3.5, 3.6 and 3.7.
+// Tests: TestHostileClient/large_messages.
 func isUnknownAPIVersion(version string) bool {
 	minor, ok := strings.CutPrefix(version, "3.")
 	return !ok || len(minor) > 2 || strings.Trim(minor, "0123456789") != ""

@@ -47,7 +47,8 @@ const gatewayCallKey = "quorate-call"
 // WrapJSON bounds and charges each message of the JSON API before the gateway decodes it. The gateway then calls the gRPC server,
 // where the checks run. etcd's gateway decodes a body of any size.
 //
-// Affects: 3.5, 3.6 and 3.7.
+// Affects: etcd 3.5, 3.6 and 3.7.
+// Tests: TestHostileClient/large_messages.
 func (f *Filter) WrapJSON(gateway http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		call, id := callOf(r.Context()), strconv.FormatUint(f.lastCallID.Add(1), 10)

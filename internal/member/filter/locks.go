@@ -22,7 +22,8 @@ import (
 // calls one in-process client. Its watches share a stream with the identity of the first caller, and it removes the key of
 // a caller that gives up without any identity.
 //
-// Affects: 3.5, 3.6 and 3.7 (https://github.com/etcd-io/etcd/issues/14850 has a similar symptom).
+// Affects: etcd 3.5, 3.6 and 3.7 (https://github.com/etcd-io/etcd/issues/14850 has a similar symptom).
+// Tests: TestHostileClient/locks.
 func (f *Filter) RegisterLockServices(server *grpc.Server) {
 	shared := v3client.New(f.etcd)
 	shared.KV = clientv3.NewKVFromKVClient(adapter.KvServerToKvClient(filteredKV{v3rpc.NewQuotaKVServer(f.etcd), f}), shared)

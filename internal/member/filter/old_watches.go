@@ -55,7 +55,8 @@ func (r *request) listInTurn(next grpc.UnaryHandler) grpc.UnaryHandler {
 // advanceWatch moves the start of a new watch to its first event, and charges the user for the scans that remain. A watch
 // without events starts at the current revision. From the next one, etcd would withhold progress notifications until a write.
 //
-// Affects: 3.5, 3.6 and 3.7.
+// Affects: etcd 3.5, 3.6 and 3.7.
+// Tests: TestOldWatch/quiet_prefix.
 func (f *Filter) advanceWatch(r *request) error {
 	watch, _ := r.message.(*pb.WatchRequest)
 	create := watch.GetCreateRequest()
@@ -220,7 +221,8 @@ func (b *backlog) addSend(start, end time.Time) bool {
 // sendAndCharge sends a response of a watch. etcd suspends the watches of a stream that is not read, and scans for them as soon as
 // it can send again. So sendAndCharge returns only once the user has paid for that.
 //
-// Affects: 3.5, 3.6 and 3.7.
+// Affects: etcd 3.5, 3.6 and 3.7.
+// Tests: TestOldWatch/slow_reader.
 func (s *stream) sendAndCharge(response *pb.WatchResponse) error {
 	start, b := time.Now(), &s.backlog
 	if err := s.send(response); err != nil {

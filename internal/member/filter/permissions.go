@@ -165,7 +165,8 @@ func readCandidates(name []byte) access {
 // assignLeaseID chooses the ID of a new lease unless the client has. etcd's IDs are consecutive, and any user who knows the
 // ID of a lease without keys can take it over.
 //
-// Affects: 3.5, 3.6 and 3.7.
+// Affects: etcd 3.5, 3.6 and 3.7.
+// Tests: TestHostileClient/leases.
 func (f *Filter) assignLeaseID(r *request) error {
 	if grant, ok := r.message.(*pb.LeaseGrantRequest); ok && grant.ID == 0 {
 		grant.ID = newLeaseID()

@@ -24,7 +24,8 @@ var errRevoked = status.Error(codes.Unavailable, "etcdserver: the user of this s
 // ServeStream is a grpc.StreamServerInterceptor. It checks the opening of a stream and each message from the client, and
 // ends the stream once its user has lost access. etcd checks permissions only when a watch or a download begins.
 //
-// Affects: 3.5, 3.6 and 3.7.
+// Affects: etcd 3.5, 3.6 and 3.7.
+// Tests: TestRevokedWatches.
 func (f *Filter) ServeStream(srv any, inner grpc.ServerStream, info *grpc.StreamServerInfo, next grpc.StreamHandler) (err error) {
 	defer f.recoverIfStopping(&err)
 	ctx, cancel := context.WithCancelCause(inner.Context())

@@ -42,7 +42,8 @@ func walkBranch(txn *pb.TxnRequest, branch []*pb.RequestOp, visit func(part any)
 // checkOperationCount limits the operations of all levels together. etcd applies max-txn-ops to each path through the
 // levels, so three levels can have 70,000 puts.
 //
-// Affects: 3.5, 3.6 and 3.7.
+// Affects: etcd 3.5, 3.6 and 3.7.
+// Tests: TestHostileClient/expensive_transactions.
 func (f *Filter) checkOperationCount(r *request) error {
 	txn := r.limitedTransaction()
 	if txn == nil {

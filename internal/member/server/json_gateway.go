@@ -63,7 +63,8 @@ func (s *Server) newHTTPHandler(streamCtx context.Context, grpcServer *grpc.Serv
 
 // tokenlessHealth lets etcd's health checks read as root without a token. etcd would keep one for five minutes after each request.
 //
-// Affects: 3.5, 3.6 and 3.7.
+// Affects: etcd 3.5, 3.6 and 3.7.
+// Tests: TestStrangerIsBounded/health.
 type tokenlessHealth struct{ *etcdserver.EtcdServer }
 
 func (h tokenlessHealth) AuthStore() auth.AuthStore { return tokenlessAuth{h.EtcdServer.AuthStore()} }
