@@ -6,7 +6,7 @@ MAKEFLAGS += --no-print-directory
 .DEFAULT_GOAL := help
 
 # A file may use the variables of the files before it as prerequisites.
-include $(patsubst %,hack/make/%.mk,go tools images cluster docker docs lint test e2e release)
+include $(patsubst %,hack/make/%.mk,go tools images cluster docker docs lint test e2e release prepare)
 
 .PHONY: help
 help: ## List the targets

@@ -17,7 +17,7 @@ import (
 
 // tool holds the shell commands that differ between kind and minikube. Environment variables select the cluster.
 type tool struct {
-	name, checkExists, writeKubeconfig, removeImages, deleteCluster string
+	name, checkExists, writeKubeconfig, loadImages, removeImages, deleteCluster string
 }
 
 var images = "ghcr.io/quorate/{operator,backup,explorer}:v0.1.0 ghcr.io/quorate/member:v0.1.0-etcd" +
@@ -28,6 +28,7 @@ var (
 		name:            "kind",
 		checkExists:     "kind get clusters | grep -x quorate",
 		writeKubeconfig: "kind export kubeconfig",
+		loadImages:      "kind load docker-image " + images,
 		removeImages:    "for node in $(kind get nodes); do docker exec $node ctr --namespace k8s.io images rm " + images + "; done",
 		deleteCluster:   "kind delete cluster --name quorate",
 	}
@@ -35,6 +36,7 @@ var (
 		name:            "minikube",
 		checkExists:     `minikube profile list --light --output json | grep '"Name":"quorate"'`,
 		writeKubeconfig: "minikube update-context && kubectl config use-context quorate",
+		loadImages:      "minikube image load " + images,
 		removeImages:    "minikube image rm " + images,
 		deleteCluster:   "minikube delete --profile quorate",
 	}
@@ -56,6 +58,7 @@ func newCluster(t *testing.T, tool tool) cluster {
 	c := cluster{tool, docs.Shell{Dir: "../..", Timeout: 30 * time.Minute}}
 	clone := filepath.Join(t.TempDir(), "my clone")
 	c.Env = append(os.Environ(), "CLONE="+clone, "KUBECONFIG="+filepath.Join(t.TempDir(), "kubeconfig"), "MAKEFLAGS=",
+		"PATH="+filepath.Join(clone, "bin")+":"+os.Getenv("PATH"),
 		"KIND_CLUSTER_NAME=quorate", "MINIKUBE_PROFILE=quorate", "MINIKUBE_DRIVER=docker")
 	if c.Command(t.Context(), c.checkExists).Run() == nil {
 		t.Fatalf("%s already has a cluster named quorate, which this test would destroy. Delete it first: %s", c.name, c.deleteCluster)

@@ -3,6 +3,7 @@
 package docker
 
 import (
+	"slices"
 	"strings"
 	"testing"
 )
@@ -61,7 +62,11 @@ func (c cluster) uninstall(t *testing.T) {
 }
 
 func (c cluster) followREADME(t *testing.T) {
-	for _, commands := range c.readDocCommands(t, "README.md", "## Install on kind or minikube") {
+	blocks := c.readDocCommands(t, "README.md", "## Install on kind or minikube")
+	if !slices.Contains(blocks, "make docker-images\n") { // The README of a release relies on published images.
+		c.Run(t, "make docker-images && "+c.loadImages)
+	}
+	for _, commands := range blocks {
 		if binary := strings.Fields(commands)[0]; binary != c.name && (binary == kind.name || binary == minikube.name) {
 			continue
 		}
@@ -89,7 +94,7 @@ func (c cluster) revertVolumeSize(t *testing.T) {
 
 // spreadMembers follows the advice for minikube, whose default StorageClass works only on the first node.
 func (c cluster) spreadMembers(t *testing.T) {
-	c.Run(t, "minikube node add && minikube image load "+images+" && kubectl wait nodes --all --for=condition=Ready --timeout=3m")
+	c.Run(t, "minikube node add && "+c.loadImages+" && kubectl wait nodes --all --for=condition=Ready --timeout=3m")
 	c.Run(t, c.readDocCommands(t, "docs/volumes.md", "## Spreading members")[0])
 	c.Run(t, `kubectl wait etcd/demo --for=condition=Ready=false --timeout=1m
 		kubectl wait etcd/demo --for=condition=Ready --timeout=10m`)

@@ -23,6 +23,7 @@ type Block struct {
 	Info string
 	// Line is the 1-based line number of the block's first line of content.
 	Line int
+	// Text has the paths of this clone where the page has the addresses of a release.
 	Text string
 }
 
@@ -59,12 +60,17 @@ func parseBlocks(text string) []Block {
 	var all []Block
 	var current *Block
 	lines := bufio.NewScanner(strings.NewReader(text))
+	inComment := false
 	for n := 1; lines.Scan(); n++ {
+		if inComment = inComment && lines.Text() != "-->" || lines.Text() == "<!-- after release"; inComment { // See hack/prepare.
+			continue
+		}
 		info, isDelimiter := strings.CutPrefix(strings.TrimLeft(lines.Text(), " "), "```") // Blocks inside lists are indented.
 		switch {
 		case isDelimiter && current == nil:
 			current = &Block{Info: info, Line: n + 1}
 		case isDelimiter:
+			current.Text = useClone(current.Text)
 			all = append(all, *current)
 			current = nil
 		case current != nil:
@@ -107,7 +113,7 @@ func (p Page) CommandLines() (commands []string) {
 		}
 	}
 	for _, match := range inlineCommandPattern.FindAllStringSubmatch(p.Text, -1) {
-		commands = append(commands, match[1])
+		commands = append(commands, useClone(match[1]))
 	}
 	return slices.DeleteFunc(commands, func(command string) bool { return command == "" })
 }

@@ -34,7 +34,7 @@ var (
 // TestPaths verifies that every file and directory mentioned in the documentation exists.
 func TestPaths(t *testing.T) {
 	for _, page := range mustLoadPages(t) {
-		for _, match := range pathPattern.FindAllStringSubmatch(page.Text, -1) {
+		for _, match := range pathPattern.FindAllStringSubmatch(useClone(page.Text), -1) {
 			if _, err := os.Stat(filepath.Join(repoRoot, match[1])); err != nil && !apiTagPattern.MatchString(match[1]) {
 				t.Errorf("%s names %s, which does not exist", page.Path, match[1])
 			}

@@ -31,7 +31,7 @@ var stalledCases = []stalledCase{
 		name:    "image that cannot be pulled",
 		setup:   func(*namespace) clusterOption { return withVersion("3.7.99") },
 		reason:  "ImagePullFailed",
-		phrases: []string{"ghcr.io/quorate/member:v0.1.0-etcd3.7.99", "spec.version", etcdVersion},
+		phrases: []string{"ghcr.io/quorate/member:" + quorateVersion + "-etcd3.7.99", "spec.version", etcdVersion},
 	},
 	{
 		name:    "unknown version",

@@ -10,6 +10,4 @@ die() { echo "$tag is not released: $*. See docs/releasing.md" >&2; exit 1; }
 git merge-base --is-ancestor HEAD "$branch" || die "its commit is not on $branch. Merge it first"
 [[ $(git rev-parse --quiet --verify "refs/tags/api/$tag^{commit}") == "$(git rev-parse HEAD)" ]] ||
   die "the tag api/$tag is missing, or names another commit. Push both tags together"
-grep -qxF "appVersion: $tag" charts/quorate/Chart.yaml || die "the sources have another version. Replace it everywhere"
-version=${tag#v}
-[[ $tag == *-* ]] || grep -qE "^## ${version//./\\.} \([0-9-]{10}\)$" CHANGELOG.md || die "CHANGELOG.md has no section \"## $version (DATE)\""
+make release-prepare-check VERSION="$tag" || die "its commit is not prepared for it"

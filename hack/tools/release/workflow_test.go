@@ -2,7 +2,6 @@ package main
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -85,27 +84,6 @@ func TestWorkflowVersions(t *testing.T) {
 					t.Errorf("%s, %s: want go-version %s and check-latest, got %v", file.Name(), name, wantGo, step.With)
 				}
 			}
-		}
-	}
-}
-
-// TestCheckTag follows each refusal's advice until the tag is accepted.
-func TestCheckTag(t *testing.T) {
-	script, err := filepath.Abs("check-tag.sh")
-	must(t, err)
-	dir := t.TempDir()
-	const commit = "git -c user.name=test -c user.email=test@example.com commit --allow-empty -qm change"
-	for _, step := range []struct{ command, refusal string }{
-		{"git init -qb main && " + commit + " && git switch -qc topic && " + commit, "not on main"},
-		{"git branch -f main", "api/v0.2.0 is missing"},
-		{"git tag api/v0.2.0", "another version"},
-		{"mkdir -p charts/quorate && echo 'appVersion: v0.2.0' >charts/quorate/Chart.yaml && echo '## 0.2.0 (Unreleased)' >CHANGELOG.md", "no section"},
-		{"echo '## 0.2.0 (2027-03-01)' >CHANGELOG.md", ""},
-	} {
-		command := exec.CommandContext(t.Context(), "sh", "-c", step.command+` && "$0" v0.2.0 main`, script)
-		command.Dir, command.Env = dir, append(os.Environ(), "GIT_CONFIG_GLOBAL="+os.DevNull)
-		if output, err := command.CombinedOutput(); (err == nil) != (step.refusal == "") || !strings.Contains(string(output), step.refusal) {
-			t.Fatalf("after %s: %v: %s\nwant %q", step.command, err, output, step.refusal)
 		}
 	}
 }

@@ -20,7 +20,10 @@ func TestDefaultReleases(t *testing.T) {
 		module := "go.etcd.io/etcd/server/v3 v"
 		prefixByFile := map[string]string{"hack/etcd/" + line + "/go.mod": module}
 		if i == len(lines)-1 {
-			prefixByFile = map[string]string{"go.mod": module, "Dockerfile": "ARG ETCD_VERSION=", "README.md": "-etcd"}
+			prefixByFile = map[string]string{"go.mod": module, "Dockerfile": "ARG ETCD_VERSION="}
+			if readme, _ := os.ReadFile("../../../README.md"); strings.Contains(string(readme), "make docker-images") { // until the first release
+				prefixByFile["README.md"] = "-etcd"
+			}
 		}
 		for file, prefix := range prefixByFile {
 			if text, err := os.ReadFile("../../../" + file); err != nil || !strings.Contains(string(text), prefix+release.String()+"\n") {
