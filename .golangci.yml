@@ -71,7 +71,7 @@ linters:
         advice:
           list-mode: strict
           files: ["**/internal/lib/{advice,message}/*.go", "!$test"]
-          allow: [$gostd, github.com/quorate/quorate/internal/lib/advice]
+          allow: [$gostd, github.com/quorate/quorate/internal/lib/advice, github.com/quorate/quorate/internal/lib/version]
         bounds:
           list-mode: strict
           files: ["**/internal/lib/bounds/*.go", "!$test"]

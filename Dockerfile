@@ -40,24 +40,24 @@ COPY hack/etcd/ hack/etcd/
 ARG ETCD_VERSION=3.7.5
 RUN --mount=type=cache,target=/root/.cache/go-build hack/etcd/build.sh "${ETCD_VERSION}" /out/member -trimpath -ldflags "${LDFLAGS}"
 
-# Static, without a shell. The user is numeric: runAsNonRoot cannot check a name.
-FROM gcr.io/distroless/static-debian12:nonroot AS operator
-COPY --from=build-operator /out/operator /operator
+# Static, without a shell, and with the public certificate authorities, which stores in the cloud need.
+# Releases (hack/make/release.mk) and hack/standin read the name from this line.
+FROM gcr.io/distroless/static-debian13:nonroot AS base
+# The user is numeric: runAsNonRoot cannot check a name.
 USER 65532:65532
+
+FROM base AS operator
+COPY --from=build-operator /out/operator /operator
 ENTRYPOINT ["/operator"]
 
-FROM gcr.io/distroless/static-debian12:nonroot AS member
+FROM base AS member
 COPY --from=build-member /out/member /member
-USER 65532:65532
 ENTRYPOINT ["/member"]
 
-# The base has the public certificate authorities, which stores in the cloud need.
-FROM gcr.io/distroless/static-debian12:nonroot AS backup
+FROM base AS backup
 COPY --from=build-backup /out/backup /backup
-USER 65532:65532
 ENTRYPOINT ["/backup"]
 
-FROM gcr.io/distroless/static-debian12:nonroot AS explorer
+FROM base AS explorer
 COPY --from=build-explorer /out/explorer /explorer
-USER 65532:65532
 ENTRYPOINT ["/explorer"]

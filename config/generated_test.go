@@ -65,9 +65,10 @@ func TestOneRelease(t *testing.T) {
 	if want == nil {
 		t.Fatal("hack/make/images.mk names no VERSION")
 	}
+	const imagePattern = `(?m)ghcr\.io/quorate/\w+:(v\S+?)(?:-etcd\S+)?$`
 	for file, pattern := range map[string]string{
-		"operator/deployment.yaml":          `ghcr\.io/quorate/\w+:(v[0-9.]+[0-9])`,
-		"explorer/deployment.yaml":          `ghcr\.io/quorate/\w+:(v[0-9.]+[0-9])`,
+		"operator/deployment.yaml":          imagePattern,
+		"explorer/deployment.yaml":          imagePattern,
 		"crd/kustomization.yaml":            `etcd\.quorate\.dev/release: (\S+)`,
 		"../go.mod":                         `quorate/quorate/api (\S+)`,
 		"../go.work":                        `quorate/quorate/api (\S+)`,

@@ -1,14 +1,37 @@
 # A tag publishes a release: docs/releasing.md. Only the last job may sign or publish, and it neither builds nor runs Quorate.
+# A run that is started by hand only rehearses, also on a tag. make takes the repository and the registry from GITHUB_REPOSITORY.
 name: release
 on:
   push:
     tags: ["v*"]
+  workflow_dispatch:
 permissions: {}
-env:
-  VERSION: ${{ github.ref_name }}
+# Two runs for one tag could both find an image missing, and then overwrite each other's.
+concurrency:
+  group: release-${{ github.event_name }}-${{ github.ref }}
 jobs:
-  check:
+  rehearse:
+    if: github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
+    timeout-minutes: 150
+    permissions:
+      contents: read
+    steps:
+    - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      with:
+        persist-credentials: false
+    - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+      with:
+        go-version: 1.26.x
+        check-latest: true
+        cache: false
+    - run: make release-rehearsal RELEASE_BASE=distroless
+  check:
+    if: github.event_name == 'push'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    env:
+      VERSION: ${{ github.ref_name }}
     permissions:
       contents: read
     steps:
@@ -25,6 +48,9 @@ jobs:
   build:
     needs: [test]
     runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    env:
+      VERSION: ${{ github.ref_name }}
     permissions:
       contents: read
     outputs:
@@ -38,7 +64,7 @@ jobs:
         go-version: 1.26.x
         check-latest: true
         cache: false # nothing that another job has written becomes part of a release
-    - run: make release-build RELEASE_BASE=gcr.io/distroless/static-debian12:nonroot
+    - run: make release-build RELEASE_BASE=distroless
     - id: checksums
       run: echo "sha256=$(sha256sum <dist/release/checksums.txt | cut -d' ' -f1)" >>"$GITHUB_OUTPUT"
     - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
@@ -46,15 +72,19 @@ jobs:
         name: release
         path: dist/release
         if-no-files-found: error
+        overwrite: true # when the job is run again
   publish:
+    if: github.event_name == 'push'
     needs: [build]
     runs-on: ubuntu-24.04
+    timeout-minutes: 60
     environment: release
     permissions:
       contents: write # the release on GitHub
       packages: write # images and chart
       id-token: write # signatures in the name of this workflow
     env:
+      VERSION: ${{ github.ref_name }}
       RELEASE_KEY: keyless
     steps:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -79,7 +109,6 @@ jobs:
       env:
         GH_TOKEN: ${{ github.token }}
     - run: HELM_REGISTRY_CONFIG="$HOME/.docker/config.json" make release-publish
-    - run: gh release create "$VERSION" dist/release/* --verify-tag --title "$VERSION" --notes-file dist/release/notes.md --prerelease="$PRERELEASE"
+    - run: make release-github
       env:
         GH_TOKEN: ${{ github.token }}
-        PRERELEASE: ${{ contains(github.ref_name, '-') }}

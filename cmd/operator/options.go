@@ -39,8 +39,8 @@ func defaultOptions() *options {
 	return &options{
 		namespace:       cmp.Or(os.Getenv("POD_NAMESPACE"), "default"),
 		name:            cmp.Or(os.Getenv("OPERATOR_NAME"), "quorate-operator"),
-		memberImage:     "ghcr.io/quorate/member:" + version.Version + "-etcd{version}",
-		backupImage:     "ghcr.io/quorate/backup:" + version.Version,
+		memberImage:     version.Image("member") + "-etcd{version}",
+		backupImage:     version.Image("backup"),
 		clusterDomains:  readClusterDomains("/etc/resolv.conf"),
 		idleAbove:       50,
 		secretInterval:  4*time.Minute + 45*time.Second, // plus the poll interval of 10 s: a change is detected within five minutes

@@ -18,7 +18,11 @@ func TestKrewInstalls(t *testing.T) {
 	dir, krewRoot := t.TempDir(), t.TempDir()
 	platform := runtime.GOOS + "-" + runtime.GOARCH
 	runCommand(t, "../..", nil, "go", "build", "-o", filepath.Join(dir, "kubectl-quorate-"+platform), "./cmd/kubectl-quorate")
-	if err := (packager{dir: dir, version: "v0.0.1", license: "../../LICENSE"}).run(); err != nil {
+	// Any files stand for the licenses here: Krew must accept an archive with directories that the manifest does not list.
+	if err := os.CopyFS(filepath.Join(dir, "licenses-"+platform), os.DirFS("testdata")); err != nil {
+		t.Fatal(err)
+	}
+	if err := (packager{dir: dir, version: "v0.0.1-rc.1", sourceURL: "https://example.com/quorate", license: "../../LICENSE"}).run(); err != nil {
 		t.Fatal(err)
 	}
 	// kubectl finds a plugin by its file name in PATH, so Krew must install it as bin/kubectl-quorate.

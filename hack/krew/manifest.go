@@ -32,14 +32,14 @@ type file struct {
 	To   string `json:"to"`
 }
 
-func newManifest(version string) manifest {
+func newManifest(version, homepage string) manifest {
 	return manifest{
 		APIVersion: "krew.googlecontainertools.github.com/v1alpha2",
 		Kind:       "Plugin",
 		Metadata:   map[string]string{"name": "quorate"},
 		Spec: spec{
 			Version:          version,
-			Homepage:         "https://github.com/quorate/quorate",
+			Homepage:         homepage,
 			ShortDescription: "Inspect and operate etcd clusters",
 			Description: `Shows the status of etcd clusters that the Quorate operator manages, opens their keys in a browser, runs
 etcdctl, and creates and restores backups. It can also show the etcd of Kubernetes itself, or any other etcd.`,

@@ -8,6 +8,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,20 +16,17 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// releaseBaseURL is the base URL of the published archives.
-const releaseBaseURL = "https://github.com/quorate/quorate/releases/download/"
-
 // packager writes the archives and the manifest of one release of the plugin.
-type packager struct{ dir, version, license string }
+type packager struct{ dir, version, sourceURL, license string }
 
 func (p packager) run() error {
 	binaries, err := filepath.Glob(filepath.Join(p.dir, "kubectl-quorate-*-*"))
 	if err != nil {
 		return err
 	}
-	m := newManifest(p.version)
+	m := newManifest(p.version, p.sourceURL)
 	for _, binary := range binaries {
-		nameParts := strings.Split(strings.TrimSuffix(filepath.Base(binary), ".exe"), "-")
+		nameParts := strings.Split(filepath.Base(binary), "-")
 		if len(nameParts) != 4 || strings.HasSuffix(binary, ".tar.gz") {
 			continue
 		}
@@ -37,7 +35,7 @@ func (p packager) run() error {
 		if goos == "windows" {
 			binaryName += ".exe"
 		}
-		archive, err := p.buildArchive(binary, binaryName)
+		archive, err := p.buildArchive(binary, binaryName, filepath.Join(p.dir, "licenses-"+goos+"-"+goarch))
 		if err != nil {
 			return err
 		}
@@ -46,7 +44,8 @@ func (p packager) run() error {
 			return err
 		}
 		sum := sha256.Sum256(archive)
-		m.Spec.Platforms = append(m.Spec.Platforms, newPlatform(goos, goarch, releaseBaseURL+p.version+"/"+name, hex.EncodeToString(sum[:]), binaryName))
+		uri := p.sourceURL + "/releases/download/" + p.version + "/" + name
+		m.Spec.Platforms = append(m.Spec.Platforms, newPlatform(goos, goarch, uri, hex.EncodeToString(sum[:]), binaryName))
 	}
 	if len(m.Spec.Platforms) == 0 {
 		return errors.New("no binary is there: make krew builds them")
@@ -58,15 +57,28 @@ func (p packager) run() error {
 	return os.WriteFile(filepath.Join(p.dir, "quorate.yaml"), text, 0o644)
 }
 
-// buildArchive returns a reproducible tar.gz with the binary and the license.
-func (p packager) buildArchive(binaryPath, binaryName string) ([]byte, error) {
+// archiveFile is a file on disk, with its name and mode in the archive.
+type archiveFile struct {
+	name, path string
+	mode       int64
+}
+
+// buildArchive returns a reproducible tar.gz with the binary, its license, and the licenses of its dependencies.
+func (p packager) buildArchive(binaryPath, binaryName, licensesDir string) ([]byte, error) {
+	files := []archiveFile{{binaryName, binaryPath, 0o755}, {"LICENSE", p.license, 0o644}}
+	err := fs.WalkDir(os.DirFS(licensesDir), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() {
+			files = append(files, archiveFile{"licenses/" + name, filepath.Join(licensesDir, name), 0o644})
+		}
+		return err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read the licenses in %s, which make krew collects: %w", licensesDir, err)
+	}
 	var buf bytes.Buffer
 	gzipWriter := gzip.NewWriter(&buf)
 	tarWriter := tar.NewWriter(gzipWriter)
-	for _, file := range []struct {
-		name, path string
-		mode       int64
-	}{{binaryName, binaryPath, 0o755}, {"LICENSE", p.license, 0o644}} {
+	for _, file := range files {
 		content, err := os.ReadFile(file.path)
 		if err != nil {
 			return nil, err
@@ -78,6 +90,6 @@ func (p packager) buildArchive(binaryPath, binaryName string) ([]byte, error) {
 			return nil, err
 		}
 	}
-	err := errors.Join(tarWriter.Close(), gzipWriter.Close())
+	err = errors.Join(tarWriter.Close(), gzipWriter.Close())
 	return buf.Bytes(), err
 }

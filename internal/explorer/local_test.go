@@ -1,9 +1,12 @@
 package explorer
 
 import (
+	"io"
 	"net/http"
 	"strings"
 	"testing"
+
+	"github.com/quorate/quorate/internal/lib/version"
 )
 
 // TestRejectedRequests verifies the status and message of rejected requests, and that none of them changes a key.
@@ -100,7 +103,11 @@ func TestSignInLink(t *testing.T) {
 	}
 	for _, b := range []*browser{first, second} {
 		resp := b.sendRequest("GET", "/", nil)
+		index, _ := io.ReadAll(resp.Body)
 		_ = resp.Body.Close()
+		if want := `<meta name="docs" content="` + version.FileURL("docs/") + `">`; !strings.Contains(string(index), want) {
+			t.Errorf("the page lacks %s:\n%s", want, index)
+		}
 		policy := resp.Header.Get("Content-Security-Policy")
 		if resp.StatusCode != http.StatusOK || !strings.Contains(policy, "trusted-types 'none'") ||
 			!strings.Contains(policy, "'nonce-") || strings.Contains(policy, "unsafe") {

@@ -1,7 +1,6 @@
 package explorer
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/rand"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/quorate/quorate/internal/explorer/page"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/version"
 )
 
 // Server serves the page and its API. The caller supplies authentication and authorization.
@@ -139,7 +139,7 @@ func (s *Server) servePage(w http.ResponseWriter, r *http.Request) {
 	nonce := rand.Text() // The nonce allows the styles that the editor generates.
 	w.Header().Set("Content-Security-Policy", contentSecurityPolicy("'self' 'nonce-"+nonce+"'"))
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	_, _ = w.Write(bytes.ReplaceAll(index, []byte("{{.}}"), []byte(nonce)))
+	_, _ = strings.NewReplacer("{{.Nonce}}", nonce, "{{.Docs}}", version.FileURL("docs/")).WriteString(w, string(index))
 }
 
 // sendPlainPage responds with a minimal HTML page that shows a message.

@@ -25,7 +25,7 @@ var (
 	pathPattern = regexp.MustCompile("(?:^|[\\s`\"=])" +
 		"((?:api|cmd|config|controllers|docs|hack|internal|test|\\.ci)/[\\w./-]*\\w|go\\.mod|Makefile|\\.golangci\\.yml)")
 	// apiTagPattern matches a release tag of the api module, which looks like a path.
-	apiTagPattern     = regexp.MustCompile(`^api/v\d+\.\d+\.\d+$`)
+	apiTagPattern     = regexp.MustCompile(`^api/v\d+\.\d+\.\d+(-rc\.\d+)?$`)
 	makeTargetPattern = regexp.MustCompile("(?m)(?:^|[`(]|&& )make ([a-z][a-z0-9-]+)")
 	testNamePattern   = regexp.MustCompile(`\bTest[A-Z]\w+`)
 	storyFilePattern  = regexp.MustCompile("`(\\w+\\.txt)`")

@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"context"
+	"debug/buildinfo"
 	"errors"
 	"net"
 	"net/http"
@@ -16,42 +17,115 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/mod/semver"
 	"golang.org/x/sys/unix"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/freeport"
 )
 
-// TestRelease verifies a complete release that is built and pushed to a registry. Helm installs the chart from there,
-// the nodes pull the images by digest, and a cluster of each etcd minor version is backed up. TestRelease in
-// hack/tools/release is a faster variant with small binaries.
+// TestRelease rehearses a release candidate under another owner than the default, and installs it by its install.yaml
+// and by its chart. The nodes pull the images from the registry, and the release's plugin backs up and restores a
+// cluster. TestRelease in hack/tools/release is a faster variant with small binaries.
 //
 // It is not parallel, because it compiles for five platforms and replaces the CRDs.
 func TestRelease(t *testing.T) {
-	const version = quorateVersion + "-rc.1"
-	dir := t.TempDir()
-	runMake(t, testEnv.root, "release", "bin/.release/bin/crane", "VERSION="+version, "release_dir="+dir)
-	registry := serveRegistry(t) + "/quorate"
-	runMake(t, testEnv.root, "release-publish", "VERSION="+version, "release_dir="+dir, "REGISTRY="+registry)
+	runMake(t, testEnv.root, "bin/.release/bin/crane")
+	address := serveRegistry(t)
+	_, port, err := net.SplitHostPort(address)
+	must(t, err)
+	r := rehearsedRelease{version: semver.MajorMinor(quorateVersion) + ".99-rc.1", registry: address + "/example-org", dir: t.TempDir()}
+	programs := t.TempDir()
+	runMake(t, testEnv.root, "release-rehearsal", "VERSION="+r.version, "REPOSITORY=Example-Org/etcd-operator", "REHEARSAL_PORT="+port,
+		"release_dir="+r.dir, "release_programs="+programs)
+	runCommand(t, "tar", "-xf", filepath.Join(r.dir, "kubectl-quorate-linux-"+runtime.GOARCH+".tar.gz"), "-C", r.dir)
 
+	binaries, err := filepath.Glob(filepath.Join(programs, "*", "*"))
+	must(t, err)
+	for _, binary := range append(binaries, filepath.Join(r.dir, "kubectl-quorate")) {
+		info, err := buildinfo.ReadFile(binary)
+		must(t, err)
+		if strings.TrimSuffix(info.Main.Version, "+dirty") != r.version {
+			t.Errorf("%s records the version %s of its module", binary, info.Main.Version)
+		}
+	}
+	usage, _ := tryCommand(filepath.Join(programs, "linux-"+runtime.GOARCH, "operator"), "--help")
+	assertContains(t, usage, r.registry+"/member:"+r.version, r.registry+"/backup:"+r.version)
+
+	t.Run("manifests", r.testInstallYAML)
+	t.Run("chart", r.testChart)
+}
+
+// rehearsedRelease is a release in a directory, whose images and charts are in a local registry.
+type rehearsedRelease struct{ version, registry, dir string }
+
+func (r rehearsedRelease) testInstallYAML(t *testing.T) {
+	uninstallQuorate(t)
+	installQuorate(t, "-f", filepath.Join(r.dir, "install.yaml"))
+	assertCRDRelease(t, r.version)
+	ns := newNamespace(t)
+	ns.create(newBackupPVC(), newPVCStore())
+	r.backUpAndRestore(ns.createReadyCluster("demo", 3))
+	r.assertImagesAreFromRegistry(ns)
+	assertContains(t, kubectl(t, "-n", systemNamespace, "get", "pods", "-o", podImagesFormat), r.registry+"/operator:"+r.version)
+}
+
+// testChart also pins the images by their digests, and runs the member of each etcd release.
+func (r rehearsedRelease) testChart(t *testing.T) {
 	uninstallQuorate(t)
 	ns := newNamespace(t)
-	r := ns.newHelmRelease("quorate").withChart("oci://" + registry + "/charts/quorate")
-	r.deploy("install", "--version", version[1:], "--plain-http", "--set", "image.registry="+registry, "--values", filepath.Join(dir, "digests.yaml"))
-	assertContains(t, r.runHelm("test", r.name, "--logs"), "is managing clusters")
-	assertCRDRelease(t, version)
+	chart := ns.newHelmRelease("quorate").withChart("oci://" + r.registry + "/charts/quorate")
+	chart.deploy("install", "--version", r.version[1:], "--plain-http", "--values", filepath.Join(r.dir, "digests.yaml"))
+	assertContains(t, chart.runHelm("test", chart.name, "--logs"), "is managing clusters")
+	assertCRDRelease(t, r.version)
 
 	ns.create(newBackupPVC(), newPVCStore())
 	for _, etcdRelease := range []string{version35, version36, previousPatchVersion, etcdVersion} {
-		c := ns.createReadyCluster("etcd-"+strings.ReplaceAll(etcdRelease, ".", "-"), 1, func(c *v1alpha1.EtcdCluster) { c.Spec.Version = etcdRelease })
-		c.writeKeys("before", 20).verify()
-		c.createBackup(c.name, pvcStore).waitForComplete()
+		name := "etcd-" + strings.ReplaceAll(etcdRelease, ".", "-")
+		r.backUpAndRestore(ns.createReadyCluster(name, 1, func(c *v1alpha1.EtcdCluster) { c.Spec.Version = etcdRelease }))
 	}
-	imageList, err := os.ReadFile(filepath.Join(dir, "images.txt"))
+	r.assertImagesAreFromRegistry(ns)
+	imageList, err := os.ReadFile(filepath.Join(r.dir, "images.txt"))
 	must(t, err)
-	for image := range strings.FieldsSeq(kubectl(t, "-n", ns.name, "get", "pods", "-o", "jsonpath={.items[*].spec.containers[*].image}")) {
-		if name, digest, pinned := strings.Cut(image, "@"); !pinned || !strings.HasPrefix(name, registry) || !strings.Contains(string(imageList), digest) {
+	for image := range strings.FieldsSeq(kubectl(t, "-n", ns.name, "get", "pods", "-o", podImagesFormat)) {
+		if _, digest, pinned := strings.Cut(image, "@"); !pinned || !strings.Contains(string(imageList), digest) {
 			t.Errorf("a pod runs %s; the release has:\n%s", image, imageList)
+		}
+	}
+}
+
+// backUpAndRestore verifies that the release's plugin brings back the keys of a backup, and no later ones.
+func (r rehearsedRelease) backUpAndRestore(c *cluster) {
+	c.t.Helper()
+	runPlugin := func(args ...string) {
+		c.t.Helper()
+		runCommand(c.t, filepath.Join(r.dir, "kubectl-quorate"), append(args, "--kubeconfig", testEnv.kubeconfig, "-n", c.namespace.name)...)
+	}
+	saved := c.writeKeys("before", 20)
+	runPlugin("backup", c.name, "--store", pvcStore, "--name", c.name)
+	c.writeKeys("after", 5)
+	runPlugin("restore", c.name, "--backup", c.name, "--yes")
+	c.waitForReady()
+	saved.verify()
+	(&keySet{c, "after", nil}).verify()
+}
+
+const podImagesFormat = "jsonpath={.items[*].spec['initContainers','containers'][*].image}"
+
+// assertImagesAreFromRegistry also searches the Events, which name the images of pods that are already deleted. A pod
+// with a default image might run, because the nodes have the images of the other tests.
+func (r rehearsedRelease) assertImagesAreFromRegistry(ns *namespace) {
+	ns.t.Helper()
+	for image := range strings.FieldsSeq(kubectl(ns.t, "-n", ns.name, "get", "pods", "-o", podImagesFormat)) {
+		if !strings.HasPrefix(image, r.registry+"/") {
+			ns.t.Errorf("a pod runs %s, which is not from %s", image, r.registry)
+		}
+	}
+	objects := kubectl(ns.t, "-n", ns.name, "get", "all,events,etcdclusters,etcdbackups,etcdbackupstores,etcdrestores", "-o", "json")
+	assertContains(ns.t, objects, r.registry+"/member", r.registry+"/backup")
+	for line := range strings.Lines(objects) {
+		if strings.Contains(line, "ghcr.io/") || strings.Contains(line, "https://github.com/quorate/") {
+			ns.t.Errorf("a default name remains: %s", line)
 		}
 	}
 }

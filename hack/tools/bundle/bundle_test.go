@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/blang/semver/v4"
 	"github.com/google/go-cmp/cmp"
 	"github.com/operator-framework/api/pkg/manifests"
 	appsv1 "k8s.io/api/apps/v1"
@@ -80,6 +81,22 @@ func TestBundle(t *testing.T) {
 	operator.Args = append(operator.Args, "--member-digest=3.7.3="+fakeDigest("c"))
 	if diff := cmp.Diff(deployment.Spec, strategy.DeploymentSpecs[0].Spec); diff != "" {
 		t.Errorf("the Deployment differs:\n%s", diff)
+	}
+}
+
+// TestSkipRange verifies that OLM upgrades by at most one minor release.
+func TestSkipRange(t *testing.T) {
+	for _, c := range []struct {
+		from, to string
+		want     bool
+	}{
+		{"0.2.0", "0.3.1", true}, {"0.2.0-rc.1", "0.3.1", true}, {"0.3.0", "0.3.1", true}, {"0.1.9", "0.3.1", false}, {"0.3.1", "0.3.1", false},
+		{"0.1.0-rc.1", "0.1.0", true}, {"0.1.0-rc.9", "0.1.0-rc.10", true}, {"0.1.0", "0.1.0-rc.1", false}, {"1.0.0", "1.0.1", true},
+	} {
+		skipRange := formatSkipRange(semver.MustParse(c.to))
+		if got := semver.MustParseRange(skipRange)(semver.MustParse(c.from)); got != c.want {
+			t.Errorf("%s has the range %q, which includes %s: %t", c.to, skipRange, c.from, got)
+		}
 	}
 }
 

@@ -26,7 +26,7 @@ func (b *bundle) buildClusterServiceVersion() (*operators.ClusterServiceVersion,
 		return nil, nil, err
 	}
 	container := &deployment.Spec.Template.Spec.Containers[0]
-	_, tag, _ := strings.Cut(container.Image, ":")
+	tag := container.Image[strings.LastIndex(container.Image, ":")+1:] // the registry may have a port
 	release, err := semver.Parse(strings.TrimPrefix(tag, "v"))
 	if err != nil {
 		return nil, nil, fmt.Errorf("image %s of the operator: %w", container.Image, err)
@@ -50,8 +50,7 @@ func (b *bundle) buildClusterServiceVersion() (*operators.ClusterServiceVersion,
 			"description":    b.chart.Description,
 			"repository":     b.chart.Home,
 			"support":        b.chart.Maintainers[0].Name,
-			// OLM may upgrade directly from any lower version.
-			"olm.skipRange": "<" + release.String(),
+			"olm.skipRange":  formatSkipRange(release),
 			"operatorframework.io/suggested-namespace": deployment.Namespace,
 		}, Labels: map[string]string{
 			"operatorframework.io/os.linux": "supported", "operatorframework.io/arch.amd64": "supported", "operatorframework.io/arch.arm64": "supported",
@@ -73,6 +72,12 @@ func (b *bundle) buildClusterServiceVersion() (*operators.ClusterServiceVersion,
 			RelatedImages:             b.images,
 		},
 	}, inlinedRoles, nil
+}
+
+// formatSkipRange returns the versions from which OLM may upgrade directly: the earlier ones of this minor release, and
+// those of the one before, as docs/upgrade-operator.md permits. The suffix -0 includes release candidates.
+func formatSkipRange(release semver.Version) string {
+	return fmt.Sprintf(">=%d.%d.0-0 <%s", release.Major, max(release.Minor, 1)-1, release)
 }
 
 // pinImageDigests references all images by their digests in readRelatedImages, because a mirror that was filled from that

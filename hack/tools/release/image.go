@@ -61,7 +61,7 @@ func (r release) imageLabels(b binary) map[string]string {
 	const prefix = "org.opencontainers.image."
 	return map[string]string{
 		prefix + "title": "quorate " + b.name, prefix + "version": b.imageTag(r.version), prefix + "revision": r.revision,
-		prefix + "source": "https://github.com/quorate/quorate", prefix + "licenses": "Apache-2.0",
+		prefix + "source": r.sourceURL, prefix + "licenses": "Apache-2.0",
 		prefix + "base.name": r.baseImage, prefix + "base.digest": r.baseDigest,
 	}
 }

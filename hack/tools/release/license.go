@@ -48,21 +48,6 @@ func copyLicenses(binaryPath, destDir string) error {
 	return nil
 }
 
-// writePluginLicenses writes the licenses of the plugin's dependencies to licenses.tar.gz. They are not in the
-// plugin's archives, because Krew would install them as files of the plugin.
-func (r release) writePluginLicenses() error {
-	root, err := os.MkdirTemp(r.outDir, ".licenses-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(root)
-	if err := copyLicenses(r.pluginPath, root); err != nil {
-		return err
-	}
-	return runCommand("tar", "--create", "--gzip", "--file="+filepath.Join(r.outDir, "licenses.tar.gz"), "--directory="+root, "--sort=name", "--mtime=@0",
-		"--owner=0", "--group=0", "--numeric-owner", ".")
-}
-
 func copyModuleLicenses(m *debug.Module, cache, destDir string) error {
 	escapedPath, err := module.EscapePath(m.Path)
 	if err != nil {

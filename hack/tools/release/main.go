@@ -6,6 +6,8 @@
 //	images.txt        the names and digests of the images
 //	digests.yaml      the digests, as values for the chart
 //	provenance.json   the SLSA provenance predicate, for cosign to sign
+//
+// With -licenses-of, it only copies the licenses of one binary's dependencies.
 package main
 
 import (
@@ -19,6 +21,8 @@ import (
 type release struct {
 	version  string
 	registry string
+	// sourceURL is the address of the repository.
+	sourceURL string
 	// baseImage is the reference of the base image. If it is empty, a substitute is built locally.
 	baseImage string
 	// baseDigest is the digest that baseImage had when the build began.
@@ -28,24 +32,23 @@ type release struct {
 	binariesDir string
 	outDir      string
 	syftPath    string
-	// pluginPath is the plugin's binary. If it is set, the command writes only the plugin's licenses.
-	pluginPath string
 }
 
 func main() {
 	var r release
 	flag.StringVar(&r.version, "version", "", "version of the release, such as v0.2.0")
-	flag.StringVar(&r.registry, "registry", "ghcr.io/quorate", "registry and path that the images are named with")
+	flag.StringVar(&r.registry, "registry", "", "registry and path that the images are named with")
+	flag.StringVar(&r.sourceURL, "source", "", "address of the repository")
 	flag.StringVar(&r.baseImage, "base", "", "base image; empty for one with this machine's certificate authorities")
 	flag.StringVar(&r.revision, "revision", "", "commit that the programs were built from")
 	flag.StringVar(&r.binariesDir, "programs", "", "folder with the programs, as OS-ARCHITECTURE/NAME")
 	flag.StringVar(&r.outDir, "out", "", "folder to write to")
 	flag.StringVar(&r.syftPath, "syft", "syft", "the program syft")
-	flag.StringVar(&r.pluginPath, "plugin", "", "write only licenses.tar.gz, of what this program is made of")
+	licensed := flag.String("licenses-of", "", "only copy the licenses of this program's dependencies")
 	flag.Parse()
 	writeArtifacts := r.writeImagesAndProvenance
-	if r.pluginPath != "" {
-		writeArtifacts = r.writePluginLicenses
+	if *licensed != "" {
+		writeArtifacts = func() error { return copyLicenses(*licensed, r.outDir) }
 	}
 	if err := writeArtifacts(); err != nil {
 		fmt.Fprintln(os.Stderr, "release:", err)

@@ -12,20 +12,19 @@ import (
 // workflow. Elsewhere the builder ID denotes a local build, which third parties cannot trust.
 func (r release) writeProvenance() error {
 	type object = map[string]any
-	const source = "https://github.com/quorate/quorate"
-	builder, invocationID := source+"/blob/main/docs/releasing.md#on-your-machine", ""
+	builder, invocationID := r.sourceURL+"/blob/main/docs/releasing.md#rehearse-a-release", ""
 	if workflow := os.Getenv("GITHUB_WORKFLOW_REF"); workflow != "" {
 		server := os.Getenv("GITHUB_SERVER_URL") + "/"
 		builder, invocationID = server+workflow, server+os.Getenv("GITHUB_REPOSITORY")+"/actions/runs/"+os.Getenv("GITHUB_RUN_ID")
 	}
-	dependencies := []object{{"uri": "git+" + source, "digest": object{"gitCommit": r.revision}}}
+	dependencies := []object{{"uri": "git+" + r.sourceURL, "digest": object{"gitCommit": r.revision}}}
 	if algorithm, sum, found := strings.Cut(r.baseDigest, ":"); found {
 		dependencies = append(dependencies, object{"uri": "oci://" + r.baseImage, "digest": object{algorithm: sum}})
 	}
 	predicate := object{
 		"buildDefinition": object{
-			"buildType":            source + "/blob/main/docs/releasing.md",
-			"externalParameters":   object{"command": "make release VERSION=" + r.version, "base": r.baseImage},
+			"buildType":            r.sourceURL + "/blob/main/docs/releasing.md",
+			"externalParameters":   object{"command": "make release VERSION=" + r.version, "base": r.baseImage, "registry": r.registry},
 			"internalParameters":   object{"go": runtime.Version()},
 			"resolvedDependencies": dependencies,
 		},

@@ -6,8 +6,6 @@ import (
 	"debug/elf"
 	"errors"
 	"io"
-	"log"
-	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,13 +14,20 @@ import (
 	"testing"
 
 	"github.com/google/go-containerregistry/pkg/name"
-	"github.com/google/go-containerregistry/pkg/registry"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 )
 
-const version = "v9.8.7"
+// The release is a candidate, and its owner is not the default one.
+const (
+	version    = "v9.8.7-rc.1"
+	repository = "Example-Org/etcd-operator"
+	sourceURL  = "https://github.com/" + repository
+)
+
+// defaultNames matches the registry and the repository of the sources, but not the path of the Go module.
+var defaultNames = regexp.MustCompile(`(ghcr\.io/quorate|https://github\.com/quorate).*`)
 
 // testRelease is a release that is published to an in-memory registry.
 type testRelease struct {
@@ -30,21 +35,22 @@ type testRelease struct {
 	baseDigest    v1.Hash
 }
 
-// TestRelease builds, signs and publishes a release with a small stub in place of Quorate's binaries, and verifies it
+// TestRelease builds, signs and publishes a release with small stubs in place of Quorate's binaries, and verifies it
 // as a user would.
 func TestRelease(t *testing.T) {
-	server := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
-	defer server.Close()
-	r := testRelease{registry: strings.TrimPrefix(server.URL, "http://") + "/quorate", dir: t.TempDir()}
-	binariesDir := buildStubBinaries(t)
+	server := serveRegistry(t)
+	r := testRelease{registry: server.address + "/example-org", dir: t.TempDir()}
 	r.baseDigest = r.pushBaseImage(t)
-	r.runMake(t, "release-files", "release_programs="+binariesDir, "RELEASE_BASE="+r.registry+"/base:latest")
-	if !strings.Contains(r.readFile(t, "provenance.json"), r.baseDigest.Hex) {
-		t.Error("the provenance lacks the digest of the base image")
-	}
+	r.runMake(t, "release-plugin", "RELEASE_PLUGINS="+hostPlatform+" windows-amd64", "krew_package=./hack/krew/testdata/plugin", "krew_dir="+t.TempDir())
+	r.runMake(t, "release-files", "release_programs="+buildStubBinaries(t), "RELEASE_BASE="+r.registry+"/base:latest")
+	assertContains(t, r.readFile(t, "provenance.json"), r.baseDigest.Hex, `"git+`+sourceURL+`"`)
+	assertContains(t, r.readFile(t, "notes.md"), "]("+sourceURL+"/blob/"+version+"/docs/")
+	r.assertPlugin(t)
+	r.assertNoDefaultNames(t)
 	r.assertAddedFileIsNotSigned(t)
 	r.runMake(t, "release-sign")
-	r.runMake(t, "release-publish", "REGISTRY="+r.registry)
+	r.assertRefusalsPushNothing(t, server)
+	r.publishWithInterruption(t, server)
 
 	references := r.imageReferences(t)
 	if len(references) != 4 {
@@ -60,6 +66,7 @@ func TestRelease(t *testing.T) {
 			r.registry+"/charts/"+chart+":"+version[1:])
 	}
 	r.assertManifestsUseRelease(t)
+	r.assertChartsAreReproducible(t)
 	r.assertTamperingIsDetected(t)
 }
 
@@ -72,19 +79,6 @@ func TestWrongPlatform(t *testing.T) {
 	err := release{version: version, binariesDir: dir, outDir: t.TempDir()}.writeImages()
 	if err == nil || !strings.Contains(err.Error(), "linux-arm64/backup is for EM_X86_64") {
 		t.Errorf("got %v", err)
-	}
-}
-
-// TestPluginLicenses verifies that the licenses of the plugin's dependencies are packed, because the plugin's archives
-// redistribute their code.
-func TestPluginLicenses(t *testing.T) {
-	r := release{pluginPath: filepath.Join(buildStubBinaries(t), "linux-amd64", "operator"), outDir: t.TempDir()}
-	if err := r.writePluginLicenses(); err != nil {
-		t.Fatal(err)
-	}
-	listing, err := exec.CommandContext(t.Context(), "tar", "--list", "--file="+filepath.Join(r.outDir, "licenses.tar.gz")).Output()
-	if err != nil || !strings.Contains(string(listing), "./golang.org/x/mod/LICENSE\n") {
-		t.Errorf("%v\n%s", err, listing)
 	}
 }
 
@@ -138,7 +132,12 @@ func (r testRelease) runMake(t *testing.T, args ...string) {
 
 func (r testRelease) tryMake(t *testing.T, args ...string) (string, error) {
 	args = append([]string{"--no-print-directory", "-C", "../../..", "VERSION=" + version, "release_dir=" + r.dir}, args...)
-	text, err := exec.CommandContext(t.Context(), "make", args...).CombinedOutput()
+	if r.registry != "" {
+		args = append(args, "REGISTRY="+r.registry)
+	}
+	cmd := exec.CommandContext(t.Context(), "make", args...)
+	cmd.Env = append(os.Environ(), "GITHUB_REPOSITORY="+repository)
+	text, err := cmd.CombinedOutput()
 	return string(text), err
 }
 
@@ -155,15 +154,13 @@ func runTool(t *testing.T, path string, args ...string) string {
 	return string(out)
 }
 
-// imageReferences returns the images of images.txt as digest references into the test's registry.
+// imageReferences returns the images of images.txt as digest references.
 func (r testRelease) imageReferences(t *testing.T) []string {
 	t.Helper()
 	var refs []string
 	for line := range strings.Lines(r.readFile(t, "images.txt")) {
 		image, digest, _ := strings.Cut(strings.TrimSpace(line), "@")
-		_, image, _ = strings.Cut(image, "ghcr.io/quorate/")
-		repository, _, _ := strings.Cut(image, ":")
-		refs = append(refs, r.registry+"/"+repository+"@"+digest)
+		refs = append(refs, image[:strings.LastIndex(image, ":")]+"@"+digest)
 	}
 	return refs
 }
@@ -209,7 +206,12 @@ func (r testRelease) assertImageContents(t *testing.T, reference string) {
 		if got := config.Config.Labels["org.opencontainers.image.base.digest"]; got != r.baseDigest.String() {
 			t.Errorf("%s names the base image %q, want %s", reference, got, r.baseDigest)
 		}
-		files := extractFiles(t, image)
+		if got := config.Config.Labels["org.opencontainers.image.source"]; got != sourceURL {
+			t.Errorf("%s names the source %q, want %s", reference, got, sourceURL)
+		}
+		content := mutate.Extract(image)
+		files := readTar(t, content)
+		must(t, content.Close())
 		entrypoint, err := elf.NewFile(bytes.NewReader(files[config.Config.Entrypoint[0]]))
 		if err != nil {
 			t.Fatalf("%s for %s starts %v: %v", reference, architecture, config.Config.Entrypoint, err)
@@ -234,10 +236,9 @@ func parseReference(t *testing.T, reference string) name.Reference {
 	return parsed
 }
 
-func extractFiles(t *testing.T, image v1.Image) map[string][]byte {
+// readTar returns the files of an archive by their absolute paths.
+func readTar(t *testing.T, content io.Reader) map[string][]byte {
 	t.Helper()
-	content := mutate.Extract(image)
-	defer content.Close()
 	files := map[string][]byte{}
 	for reader := tar.NewReader(content); ; {
 		header, err := reader.Next()
@@ -258,13 +259,13 @@ func extractFiles(t *testing.T, image v1.Image) map[string][]byte {
 func (r testRelease) assertChartUsesImages(t *testing.T, references []string) {
 	t.Helper()
 	rendered := runTool(t, "helm", "template", "quorate", "oci://"+r.registry+"/charts/quorate", "--version", version[1:], "--plain-http",
-		"--set", "image.registry="+r.registry, "--values", filepath.Join(r.dir, "digests.yaml"))
+		"--values", filepath.Join(r.dir, "digests.yaml"))
 	for _, reference := range references {
-		repository, digest, _ := strings.Cut(reference, "@")
+		image, digest, _ := strings.Cut(reference, "@")
 		switch {
-		case strings.HasSuffix(repository, "/explorer"):
+		case strings.HasSuffix(image, "/explorer"):
 			continue
-		case strings.HasSuffix(repository, "/member"):
+		case strings.HasSuffix(image, "/member"):
 			reference = "--member-digest=3.7.3=" + digest
 		}
 		if !strings.Contains(rendered, reference) {
@@ -280,14 +281,22 @@ func (r testRelease) assertChartUsesImages(t *testing.T, references []string) {
 // assertManifestsUseRelease verifies that install.yaml has the images and the CRDs of this release.
 func (r testRelease) assertManifestsUseRelease(t *testing.T) {
 	t.Helper()
-	manifests := r.readFile(t, "install.yaml")
-	for _, want := range []string{
-		"image: ghcr.io/quorate/operator:" + version,
-		"=ghcr.io/quorate/member:" + version + "-etcd{version}",
-		"etcd.quorate.dev/release: " + version,
-	} {
-		if !strings.Contains(manifests, want) {
-			t.Errorf("install.yaml lacks %q", want)
+	assertContains(t, r.readFile(t, "install.yaml"), "image: "+r.registry+"/operator:"+version+"\n", "="+r.registry+"/backup:"+version+"\n",
+		"="+r.registry+"/member:"+version+"-etcd{version}", "etcd.quorate.dev/release: "+version+"\n")
+	assertContains(t, string(r.readArchive(t, "olm-bundle.tar.gz")["/manifests/quorate.clusterserviceversion.yaml"]),
+		"containerImage: "+r.registry+"/operator:"+version+"@", "repository: "+sourceURL, "name: quorate."+version)
+}
+
+// assertChartsAreReproducible verifies that a second build gives the same charts, which publishing then accepts.
+func (r testRelease) assertChartsAreReproducible(t *testing.T) {
+	t.Helper()
+	r.runMake(t, "chart", "REPOSITORY="+repository)
+	for _, file := range []string{"quorate-" + version[1:] + ".tgz", "etcd-cluster-" + version[1:] + ".tgz"} {
+		second, err := os.ReadFile("../../../dist/" + file)
+		must(t, err)
+		must(t, os.Remove("../../../dist/"+file))
+		if string(second) != r.readFile(t, file) {
+			t.Errorf("a second build gives another %s", file)
 		}
 	}
 }

@@ -16,7 +16,8 @@ type workflow struct {
 	Permissions map[string]string
 	Jobs        map[string]struct {
 		Needs       []string
-		Uses        string
+		If, Uses    string
+		Timeout     int `json:"timeout-minutes"`
 		Permissions map[string]string
 		Steps       []struct {
 			Uses, Run string
@@ -33,8 +34,10 @@ func readWorkflow(t *testing.T, name string) (w workflow) {
 	return w
 }
 
-// TestReleaseWorkflow verifies that only the last job has the right to write, and that it builds nothing.
+// TestReleaseWorkflow verifies that only the last job has the right to write, that it builds nothing, and that it
+// runs only for a pushed tag that has passed all checks.
 func TestReleaseWorkflow(t *testing.T) {
+	const onPush = "github.event_name == 'push'"
 	w := readWorkflow(t, "release.yml")
 	if w.Permissions == nil || len(w.Permissions) > 0 || w.Jobs["test"].Uses != "./.github/workflows/test.yml" {
 		t.Error("the workflow has default permissions, or does not run the tests")
@@ -48,12 +51,25 @@ func TestReleaseWorkflow(t *testing.T) {
 		}
 	}
 	for name, job := range w.Jobs {
+		// A condition such as always() would let a job run after a failed check.
+		want := map[string]string{"rehearse": "github.event_name == 'workflow_dispatch'", "check": onPush, "publish": onPush}[name]
+		if job.If != want {
+			t.Errorf("%s runs if %q, want %q", name, job.If, want)
+		}
+		if job.Uses == "" && job.Timeout == 0 {
+			t.Errorf("%s has no timeout", name)
+		}
 		for scope, access := range job.Permissions {
 			if access != "read" && name != "publish" {
 				t.Errorf("%s has the permission %s: %s", name, scope, access)
 			}
 		}
 	}
+	assertBuildsNothing(t, w)
+}
+
+func assertBuildsNothing(t *testing.T, w workflow) {
+	t.Helper()
 	for _, step := range w.Jobs["publish"].Steps {
 		if step.Uses != "" && !strings.HasPrefix(step.Uses, "actions/") {
 			t.Errorf("publish uses the third-party action %s", step.Uses)

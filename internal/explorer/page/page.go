@@ -3,8 +3,8 @@
 //
 // `make page` builds them from src. They are committed, so that building Quorate does not need npm.
 //
-// index.html contains the placeholder {{.}}. The server replaces it with the nonce that the Content-Security-Policy
-// allows for styles.
+// The server replaces two placeholders in index.html: {{.Nonce}} with the nonce that the Content-Security-Policy allows
+// for styles, and {{.Docs}} with the address of the documentation.
 package page
 
 import (

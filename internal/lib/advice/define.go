@@ -4,12 +4,13 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/quorate/quorate/internal/lib/version"
 )
 
 const (
-	group         = "etcd.quorate.dev"
-	thisCluster   = "etcdcluster." + group + " {cluster}"
-	repositoryURL = "https://github.com/quorate/quorate/blob/main/"
+	group       = "etcd.quorate.dev"
+	thisCluster = "etcdcluster." + group + " {cluster}"
 )
 
 // entry is the template of an Advice.
@@ -73,7 +74,7 @@ func annotateCluster(annotation string) func(*entry) {
 }
 
 // see takes a path in the repository.
-func see(page string) func(*entry) { return func(e *entry) { e.Link = repositoryURL + page } }
+func see(page string) func(*entry) { return func(e *entry) { e.Link = version.FileURL(page) } }
 
 // deletes marks a last resort that loses data. lost follows "This deletes".
 func deletes(lost string) func(*entry) {

@@ -15,6 +15,7 @@ func TestMembersUpToDate(t *testing.T) {
 	unusable := func(v *View) {
 		v.Observation.Image = state.MemberImage{Current: "old", Desired: "new", Kept: true, Validation: state.ValidationFailed, ValidationError: "it is missing"}
 	}
+	withOperator := func(version string) func(*View) { return func(v *View) { v.Observation.OperatorVersion = version } }
 	for _, tc := range []struct {
 		agent           string
 		change          func(*View)
@@ -23,6 +24,9 @@ func TestMembersUpToDate(t *testing.T) {
 		{"v0.10.1", nil, "AgentOutdated", "The image of demo-0 is outdated"},
 		{"v0.9.0", nil, "AgentOutdated", "The agent of demo-0 is v0.9.0, and the operator is v0.10.1"},
 		{"v0.9.0-rc.1", nil, "AgentOutdated", "kubectl quorate -n default restart demo"},
+		{"v0.10.1-rc.1", nil, "AgentOutdated", "The agent of demo-0 is v0.10.1-rc.1, and the operator is v0.10.1"},
+		{"v0.10.1-rc.9", withOperator("v0.10.1-rc.10"), "AgentOutdated", "the operator is v0.10.1-rc.10"},
+		{"v0.10.0", withOperator("v0.10.0-rc.1"), "AgentNewer", "from v0.9.0 to v0.10.0-rc.1"},
 		{"v0.8.9", nil, "AgentTooOld", "from v0.9.0 to v0.10.1"},
 		{"v0.10.2", nil, "AgentNewer", "from v0.9.0 to v0.10.1"},
 		{"v0.8.9", unusable, "MemberImageUnusable", "from v0.9.0 to v0.10.1"},

@@ -1,7 +1,9 @@
 package output
 
+import "github.com/quorate/quorate/internal/lib/version"
+
 // DocsURL returns the URL of a documentation page, such as "restore.md#from-a-store". Messages link to URLs, because
 // users do not have a clone of the repository.
 func DocsURL(page string) string {
-	return "https://github.com/quorate/quorate/blob/main/docs/" + page
+	return version.FileURL("docs/" + page)
 }

@@ -91,7 +91,7 @@ func FindOperatorSettings(ctx context.Context, sess *session.Session, storeName,
 		})
 	}
 	if found.Image = cmp.Or(image, found.Image); found.Image == "" {
-		found.Image = "ghcr.io/quorate/backup:" + version.Version
+		found.Image = version.Image("backup")
 		advice := "check that the operator runs, or add --image"
 		if apierrors.IsForbidden(err) {
 			advice = "have the store applied first: you may not create one"

@@ -42,9 +42,10 @@ export function Reloading() {
 
 // Message shows a text from the server, with links to the documentation that it names.
 export function Message({ text = '' }: { text?: string }) {
+  const docsURL = document.querySelector<HTMLMetaElement>('meta[name=docs]')!.content;
   return (
     <>
-      {splitAtDocsLinks(text).map((part, i) =>
+      {splitAtDocsLinks(text, docsURL).map((part, i) =>
         i % 2 ? (
           <a key={i} class="docs" href={part} target="_blank" rel="noreferrer">
             {part}

@@ -22,18 +22,19 @@ testFolders(assertEqual);
 
 // Only addresses of the documentation become links.
 {
-  const docs = 'https://github.com/quorate/quorate/blob/main/docs/';
+  const docs = 'https://github.com/Example-Org/etcd.operator/blob/main/docs/';
   const parts = ['See ', `${docs}move.md`, ', or restore (', `${docs}restore.md#from-a-store`, ').'];
-  assertEqual('links', splitAtDocsLinks(parts.join('')), parts);
+  assertEqual('links', splitAtDocsLinks(parts.join(''), docs), parts);
   for (const hostile of [
     ...['../a.md', '%2e%2e/a.md', '..\\a.md', 'a.md/../../b', 'a.md?to=b', 'a.md.exe'].map((path) => docs + path),
     `${docs.replace('.com', '.com.example.org')}a.md`,
     `${docs.replace('.com', '.com@example.org')}a.md`,
     `${docs.replace('main', 'fork')}a.md`,
+    `${docs.replace('etcd.', 'etcd-')}a.md`,
     `https://example.org/?${docs}a.md`,
     'javascript:alert(1)',
   ])
-    assertEqual('no link', splitAtDocsLinks(hostile), [hostile]);
+    assertEqual('no link', splitAtDocsLinks(hostile, docs), [hostile]);
 }
 
 // A restart gives no negative rate, and a member that returns does not add its whole counter.

@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/units"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 	"github.com/quorate/quorate/internal/plugin/storejob"
 )
@@ -117,7 +118,7 @@ func explainExternalSource(ctx context.Context, sess *session.Session, args []st
 	}
 	return exit.UsageErrorf("Quorate does not run %s, so it has no EtcdCluster to restore or to copy the settings from. "+
 		"For a new cluster, name an EtcdCluster whose settings --into copies, or apply one with spec.bootstrap.restore: {%s}. "+
-		"To restore that etcd itself, see https://github.com/quorate/quorate/blob/main/docs/external-etcd.md", source, selector)
+		"To restore that etcd itself, see %s", source, selector, output.DocsURL("external-etcd.md"))
 }
 
 // missingBackupFlagError returns a usage error that lists the complete backups of the cluster.
