@@ -82,9 +82,9 @@ func TestPrepare(t *testing.T) {
 	normalize := func(command string) string { return versionOrRegistry.ReplaceAllString(command, "") }
 	original := c.listCommands()
 	for _, r := range []release{
-		{"v90.1.0-rc.1", "first/etcd", "ghcr.io/first"},
-		{"v90.1.0", "first/etcd", "ghcr.io/first"},
-		{"v90.2.0", "Second/operator", "registry.example.org/second"},
+		{"v0.91.0-rc.1", "first/etcd", "ghcr.io/first"},
+		{"v0.91.0", "first/etcd", "ghcr.io/first"},
+		{"v0.92.0", "Second/operator", "registry.example.org/second"},
 	} {
 		c.mustRun(addUnreleased)
 		if err := run(c.dir, r, testDate, true); !strings.Contains(fmt.Sprint(err), "make release-prepare VERSION="+r.version) {
@@ -104,7 +104,7 @@ func TestPrepare(t *testing.T) {
 			}
 		}
 	}
-	if left, err := c.run(`git grep -E '[v ]90\.1\.0|(io|com)/first' -- ':!CHANGELOG.md' ':!hack/prepare'`); err == nil {
+	if left, err := c.run(`git grep -E '[v ]0\.91\.0|(io|com)/first' -- ':!CHANGELOG.md' ':!hack/prepare'`); err == nil {
 		t.Errorf("the earlier release remains in:\n%s", left)
 	}
 	if !testing.Short() {
@@ -164,17 +164,17 @@ func TestCheckTag(t *testing.T) {
 	const settings = "unset REPOSITORY REGISTRY VERSION; export GITHUB_REPOSITORY=Owner/name; "
 	for _, step := range []struct{ command, refusal string }{
 		{"git switch -qc topic && git commit --allow-empty -qm change", "not on main"},
-		{"git branch -f main", "api/v90.1.0 is missing"},
-		{"git tag api/v90.1.0 && sed -i /Unreleased/d CHANGELOG.md", "no section"},
-		{addUnreleased, "make release-prepare VERSION=v90.1.0 REPOSITORY=Owner/name REGISTRY=ghcr.io/owner"},
+		{"git branch -f main", "api/v0.91.0 is missing"},
+		{"git tag api/v0.91.0 && sed -i /Unreleased/d CHANGELOG.md", "no section"},
+		{addUnreleased, "make release-prepare VERSION=v0.91.0 REPOSITORY=Owner/name REGISTRY=ghcr.io/owner"},
 		// TestStoredFixtures tests the fixture, which needs a member.
-		{"touch test/stored/testdata/release-v90.1.0.tar.gz && make release-prepare VERSION=v90.1.0 REPOSITORY=other/name", "not prepared"},
-		{"make release-prepare VERSION=v90.1.0", ""},
+		{"touch test/stored/testdata/release-v0.91.0.tar.gz && make release-prepare VERSION=v0.91.0 REPOSITORY=other/name", "not prepared"},
+		{"make release-prepare VERSION=v0.91.0", ""},
 		{"echo '`kubectl apply -f config/samples/user.yaml`' >>docs/users.md", "such as docs/users.md"},
-		{"make release-prepare VERSION=v90.1.0 && rm test/stored/testdata/release-v90.1.0.tar.gz", "release-v90.1.0.tar.gz is missing"},
+		{"make release-prepare VERSION=v0.91.0 && rm test/stored/testdata/release-v0.91.0.tar.gz", "release-v0.91.0.tar.gz is missing"},
 	} {
 		c.mustRun(settings + step.command)
-		output, err := c.run(settings + "hack/tools/release/check-tag.sh v90.1.0 main")
+		output, err := c.run(settings + "hack/tools/release/check-tag.sh v0.91.0 main")
 		if (err == nil) != (step.refusal == "") || !strings.Contains(output, step.refusal) {
 			t.Fatalf("after %s: %v: %s\nwant %q", step.command, err, output, step.refusal)
 		}
