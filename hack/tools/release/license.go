@@ -4,7 +4,6 @@ import (
 	"debug/buildinfo"
 	"fmt"
 	"io/fs"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
