@@ -20,7 +20,7 @@ func TestSettings(t *testing.T) {
 			"--certificate-identity=" + sourceURL + "/.github/workflows/release.yml@refs/tags/" + version, `"ghcr.io/example-org"`,
 		}},
 		{[]string{"release-compile"}, []string{"version.Repository=" + repository, "version.Registry=ghcr.io/example-org"}},
-		{[]string{"release-files", "RELEASE_BASE=distroless"}, []string{`-base "gcr.io/distroless/static-`, "|ghcr.io/example-org|"}},
+		{[]string{"release-files", "RELEASE_BASE=distroless"}, []string{`-base "gcr.io/distroless/static-`, `-registry "ghcr.io/example-org"`}},
 		// The tests of a fork load images with the names in the sources.
 		{[]string{"install-yaml"}, []string{"|ghcr.io/quorate|"}},
 	} {
