@@ -8,5 +8,5 @@
 //	Tests: TestLongAuthNames, TestHostileClient/deleted_user.
 //
 // Affects begins with the project. Reported is optional, and only for a report that covers the whole defect; a related report
-// goes into Affects. Tests names the tests that fail without the workaround, as `go test -run` takes them.
+// goes into Affects. Tests names the tests that fail without the workaround on an affected release, as `go test -run` takes them.
 package main

@@ -194,7 +194,7 @@ func (f *Filter) checkDowngrade(r *request) error {
 
 // mergeUnknownServices gives all unknown services one name, because gRPC's health server never forgets a name that was watched.
 //
-// Affects: gRPC-Go.
+// Affects: etcd 3.5, 3.6 and 3.7, because they require a gRPC-Go before 1.85, which has the fix.
 // Tests: TestStrangerIsBounded/health.
 func (f *Filter) mergeUnknownServices(r *request) error {
 	if m, ok := r.message.(*grpc_health_v1.HealthCheckRequest); ok && m.Service != "" {

@@ -33,7 +33,7 @@ func (f *Filter) ServerOptions() []grpc.ServerOption {
 // screenCall sees the headers of a call, on the goroutine that reads its connection. It leaves the refusal of a stranger's call
 // with a deadline to the handler. After an error from an InTapHandle, gRPC keeps the context until its deadline, which may be years away.
 //
-// Affects: gRPC-Go.
+// Affects: gRPC-Go before 1.86, which has the fix. The members of etcd 3.5 and 3.6 are built with an earlier one.
 // Tests: TestStrangerIsBounded/long_deadlines.
 func (f *Filter) screenCall(ctx context.Context, info *tap.Info) (context.Context, error) {
 	if ctx.Value(callKey{}) != nil { // Since 1.86, gRPC also shows here the calls behind an HTTP server, which WrapScreen has seen.
