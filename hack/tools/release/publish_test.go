@@ -80,7 +80,7 @@ func (r testRelease) assertRefusalsPushNothing(t *testing.T, server *testRegistr
 // when it has pushed a chart, but not yet signed it.
 func (r testRelease) publishWithInterruption(t *testing.T, server *testRegistry) {
 	t.Helper()
-	server.reset("PUT /v2/example-org/charts/quorate/manifests/sha256")
+	server.reset("PUT /v2/example-org/charts/quorate/manifests/sha256-") // the tag that lists the signatures
 	text, err := r.tryMake(t, "release-publish")
 	first := server.reset("")
 	if err == nil || !slices.Contains(first, "/v2/example-org/charts/quorate/manifests/"+version[1:]) {

@@ -19,9 +19,9 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 )
 
-// The release is a candidate, and its owner is not the default one.
+// The release is a candidate, and its owner is not the default one. Go would ignore a tag of another major version.
 const (
-	version    = "v9.8.7-rc.1"
+	version    = "v0.98.7-rc.1"
 	repository = "Example-Org/etcd-operator"
 	sourceURL  = "https://github.com/" + repository
 )

@@ -74,7 +74,8 @@ func (r testRelease) assertPlugin(t *testing.T) {
 	}
 }
 
-// assertNoDefaultNames searches all files, and those in the compressed archives.
+// assertNoDefaultNames searches all files, and those in the compressed archives. It skips the plugin's binary, in which
+// the linker leaves the strings that it has replaced.
 func (r testRelease) assertNoDefaultNames(t *testing.T) {
 	t.Helper()
 	entries, err := os.ReadDir(r.dir)
@@ -85,7 +86,7 @@ func (r testRelease) assertNoDefaultNames(t *testing.T) {
 			files = r.readArchive(t, entry.Name())
 		}
 		for path, content := range files {
-			if line := defaultNames.Find(content); line != nil {
+			if line := defaultNames.Find(content); line != nil && !strings.HasPrefix(path, "/kubectl-quorate") {
 				t.Errorf("%s%s has a default name: %.200q", entry.Name(), path, line)
 			}
 		}
