@@ -58,6 +58,10 @@ release-rehearsal: $(release_tools)/crane ## Build a release for all platforms, 
 	@$(MAKE) release $(settings)
 	@CRANE=$(release_tools)/crane hack/tools/release/with-registry.sh 127.0.0.1:$(REHEARSAL_PORT) $(MAKE) release-publish $(settings)
 
+.PHONY: release-registry
+release-registry: $(release_tools)/crane ## Serve the registry of a rehearsal until it is interrupted, to install from it
+	@$< registry serve --address 127.0.0.1:$(REHEARSAL_PORT)
+
 # The workflow builds in one job, and signs and publishes in another.
 .PHONY: release-build
 release-build: release-settings
