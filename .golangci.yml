@@ -2,7 +2,7 @@ version: "2"
 
 run:
   allow-serial-runners: true # two checkouts may be linted at once: one waits
-  build-tags: [docker, e2e, envtest, gotestsum, helm, kubernetes, lines, page, powercuts, prometheus, stores]
+  build-tags: [docker, e2e, envtest, goproxy, gotestsum, helm, kubernetes, lines, page, powercuts, prometheus, stores]
 
 linters:
   default: none
@@ -71,7 +71,7 @@ linters:
         advice:
           list-mode: strict
           files: ["**/internal/lib/{advice,message}/*.go", "!$test"]
-          allow: [$gostd, github.com/quorate/quorate/internal/lib/advice]
+          allow: [$gostd, github.com/quorate/quorate/internal/lib/advice, github.com/quorate/quorate/internal/lib/version]
         bounds:
           list-mode: strict
           files: ["**/internal/lib/bounds/*.go", "!$test"]

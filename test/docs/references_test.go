@@ -25,7 +25,7 @@ var (
 	pathPattern = regexp.MustCompile("(?:^|[\\s`\"=])" +
 		"((?:api|cmd|config|controllers|docs|hack|internal|test|\\.ci)/[\\w./-]*\\w|go\\.mod|Makefile|\\.golangci\\.yml)")
 	// apiTagPattern matches a release tag of the api module, which looks like a path.
-	apiTagPattern     = regexp.MustCompile(`^api/v\d+\.\d+\.\d+$`)
+	apiTagPattern     = regexp.MustCompile(`^api/v\d+\.\d+\.\d+(-rc\.\d+)?$`)
 	makeTargetPattern = regexp.MustCompile("(?m)(?:^|[`(]|&& )make ([a-z][a-z0-9-]+)")
 	testNamePattern   = regexp.MustCompile(`\bTest[A-Z]\w+`)
 	storyFilePattern  = regexp.MustCompile("`(\\w+\\.txt)`")
@@ -34,7 +34,7 @@ var (
 // TestPaths verifies that every file and directory mentioned in the documentation exists.
 func TestPaths(t *testing.T) {
 	for _, page := range mustLoadPages(t) {
-		for _, match := range pathPattern.FindAllStringSubmatch(page.Text, -1) {
+		for _, match := range pathPattern.FindAllStringSubmatch(useClone(page.Text), -1) {
 			if _, err := os.Stat(filepath.Join(repoRoot, match[1])); err != nil && !apiTagPattern.MatchString(match[1]) {
 				t.Errorf("%s names %s, which does not exist", page.Path, match[1])
 			}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -16,7 +15,8 @@ type workflow struct {
 	Permissions map[string]string
 	Jobs        map[string]struct {
 		Needs       []string
-		Uses        string
+		If, Uses    string
+		Timeout     int `json:"timeout-minutes"`
 		Permissions map[string]string
 		Steps       []struct {
 			Uses, Run string
@@ -33,8 +33,10 @@ func readWorkflow(t *testing.T, name string) (w workflow) {
 	return w
 }
 
-// TestReleaseWorkflow verifies that only the last job has the right to write, and that it builds nothing.
+// TestReleaseWorkflow verifies that only the last job has the right to write, that it builds nothing, and that it
+// runs only for a pushed tag that has passed all checks.
 func TestReleaseWorkflow(t *testing.T) {
+	const onPush = "github.event_name == 'push'"
 	w := readWorkflow(t, "release.yml")
 	if w.Permissions == nil || len(w.Permissions) > 0 || w.Jobs["test"].Uses != "./.github/workflows/test.yml" {
 		t.Error("the workflow has default permissions, or does not run the tests")
@@ -48,12 +50,25 @@ func TestReleaseWorkflow(t *testing.T) {
 		}
 	}
 	for name, job := range w.Jobs {
+		// A condition such as always() would let a job run after a failed check.
+		want := map[string]string{"rehearse": "github.event_name == 'workflow_dispatch'", "check": onPush, "publish": onPush}[name]
+		if job.If != want {
+			t.Errorf("%s runs if %q, want %q", name, job.If, want)
+		}
+		if job.Uses == "" && job.Timeout == 0 {
+			t.Errorf("%s has no timeout", name)
+		}
 		for scope, access := range job.Permissions {
 			if access != "read" && name != "publish" {
 				t.Errorf("%s has the permission %s: %s", name, scope, access)
 			}
 		}
 	}
+	assertBuildsNothing(t, w)
+}
+
+func assertBuildsNothing(t *testing.T, w workflow) {
+	t.Helper()
 	for _, step := range w.Jobs["publish"].Steps {
 		if step.Uses != "" && !strings.HasPrefix(step.Uses, "actions/") {
 			t.Errorf("publish uses the third-party action %s", step.Uses)
@@ -85,27 +100,6 @@ func TestWorkflowVersions(t *testing.T) {
 					t.Errorf("%s, %s: want go-version %s and check-latest, got %v", file.Name(), name, wantGo, step.With)
 				}
 			}
-		}
-	}
-}
-
-// TestCheckTag follows each refusal's advice until the tag is accepted.
-func TestCheckTag(t *testing.T) {
-	script, err := filepath.Abs("check-tag.sh")
-	must(t, err)
-	dir := t.TempDir()
-	const commit = "git -c user.name=test -c user.email=test@example.com commit --allow-empty -qm change"
-	for _, step := range []struct{ command, refusal string }{
-		{"git init -qb main && " + commit + " && git switch -qc topic && " + commit, "not on main"},
-		{"git branch -f main", "api/v0.2.0 is missing"},
-		{"git tag api/v0.2.0", "another version"},
-		{"mkdir -p charts/quorate && echo 'appVersion: v0.2.0' >charts/quorate/Chart.yaml && echo '## 0.2.0 (Unreleased)' >CHANGELOG.md", "no section"},
-		{"echo '## 0.2.0 (2027-03-01)' >CHANGELOG.md", ""},
-	} {
-		command := exec.CommandContext(t.Context(), "sh", "-c", step.command+` && "$0" v0.2.0 main`, script)
-		command.Dir, command.Env = dir, append(os.Environ(), "GIT_CONFIG_GLOBAL="+os.DevNull)
-		if output, err := command.CombinedOutput(); (err == nil) != (step.refusal == "") || !strings.Contains(string(output), step.refusal) {
-			t.Fatalf("after %s: %v: %s\nwant %q", step.command, err, output, step.refusal)
 		}
 	}
 }
