@@ -372,6 +372,9 @@ linters:
       # `// Name: what holds.` reads better in a block of constants.
       - linters: [revive]
         text: exported const
+      # age now prefers post-quantum keys. Backups use X25519 keys, which every release of the age command can read.
+      - linters: [staticcheck]
+        text: 'SA1019: filippo\.io/age\.(GenerateX25519Identity|ParseRecipients) '
       # Sleeping is for those who have no reconcile to return to.
       - path-except: ^(controllers|internal/(operator|lib/pki))/
         linters: [forbidigo]

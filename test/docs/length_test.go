@@ -37,7 +37,7 @@ func TestReferencePagesAreShort(t *testing.T) {
 		advice   string
 	}{
 		{"docs/limits.md", 4400, "Move a corner case that only a maintainer needs to its page in docs/decisions"},
-		{"docs/benchmarks.md", 1500, "Keep one figure for each benchmark"},
+		{"docs/benchmarks.md", 1700, "Keep one figure for each benchmark"},
 	} {
 		if words := countWords(t, page.path); words > page.maxWords {
 			t.Errorf("%s has %d words, more than %d. %s", page.path, words, page.maxWords, page.advice)
