@@ -102,7 +102,7 @@ func TestStatefulSetThatCannotReturn(t *testing.T) {
 
 	restore := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}}
 	restore.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, Backup: &v1alpha1.BackupSelector{BackupName: "good"}}
-	restore.Spec.ReplacesTimeline = clusterID.String()
+	restore.Spec.ReplacesClusterID = clusterID.String()
 	create(t, restore)
 	f.wantRejected(action.BeginRestore{Name: restore.Name, UID: string(restore.UID), Epoch: 2}, teamRequired)
 	remove(t, restore)

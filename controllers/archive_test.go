@@ -188,7 +188,7 @@ func TestArchiveExpiry(t *testing.T) {
 	}
 	wantExpiry(true)
 	restore := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "back"}, Spec: v1alpha1.EtcdRestoreSpec{
-		ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, Backup: &v1alpha1.BackupSelector{Revision: 7}, ReplacesTimeline: clusterID.String(),
+		ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, Backup: &v1alpha1.BackupSelector{Revision: 7}, ReplacesClusterID: clusterID.String(),
 	}}
 	create(t, restore)
 	wantExpiry(false)

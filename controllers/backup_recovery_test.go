@@ -138,14 +138,14 @@ func TestRecoveryWithRelatedTimelines(t *testing.T) {
 	descendant := backupformat.Lineage{ID: 0xd1, Timeline: 0xd1, CreatedAt: time.Now(), Relation: backupformat.Descendant}
 	skipped := backupformat.Lineage{ID: 0xb1, Timeline: 0xb1, CreatedAt: time.Now(), Relation: backupformat.Skipped}
 	s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap.Restore.Exclude = []string{"e1"} })
-	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.AcknowledgedLineages = []string{"a1"} })
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.AcknowledgedClusterIDs = []string{"a1"} })
 	s.runRecoveryCheck("", descendant, skipped)
 	s.wantRecoveryHealth(metav1.ConditionFalse, "DescendantFound", `"exclude":["e1","d1"]`)
 	exclude := cure.Follow(t, advice.ExcludeDescendant).Reached(s.backupHealthMessage())
 	runCommand(t, exclude.Command())
 	s.runRecoveryCheck("", descendant, skipped)
-	s.wantRecoveryHealth(metav1.ConditionFalse, "FormerBackupsFound", `"acknowledgedLineages":["a1","b1"]`)
-	acknowledge := cure.Follow(t, advice.AcknowledgeLineages).Reached(s.backupHealthMessage())
+	s.wantRecoveryHealth(metav1.ConditionFalse, "FormerBackupsFound", `"acknowledgedClusterIDs":["a1","b1"]`)
+	acknowledge := cure.Follow(t, advice.AcknowledgeFormerBackups).Reached(s.backupHealthMessage())
 	runCommand(t, acknowledge.Command())
 	s.wantRecoveryHealth(metav1.ConditionTrue, "BackupRecent", "")
 	exclude.Cured(s.backupHealthReason())

@@ -53,7 +53,7 @@ func readReadmeCluster(t *testing.T) *v1alpha1.EtcdCluster {
 
 // commandValues fill the placeholders of the catalog, for the README's cluster.
 var commandValues = []any{
-	"restore", "back", "timeline", "c1", "ids", "a1, a2", "id", "a1", "pvc", "data-demo-0", "value", "f1-5", "approval", "demo-1-abc", "operator", "system/b",
+	"restore", "back", "ids", "a1, a2", "id", "a1", "pvc", "data-demo-0", "value", "f1-5", "approval", "demo-1-abc", "operator", "system/b",
 	"version", "3.7.3", "replicas", 5, "size", "2Gi", "quota", "512Mi", "storageClass", "fast", "pause", "10s", "keys", "example.com/a, example.com/b",
 	"cpu", "200m", "cpuLimit", "1", "memory", "512Mi", "memoryLimit", "1Gi", "taint", "dedicated", "pullSecret", "registry",
 	"field", "nodeSelector", "path", "topologySpreadConstraints/0", "store", "other", "backup", "demo.20260101", "time", "2026-01-01T00:00:00Z",

@@ -122,7 +122,7 @@ func (r *EtcdBackupReconciler) updateStatus(ctx context.Context, b *v1alpha1.Etc
 		desired.StoreName, desired.StoreURL = s.Store.Name, storeref.URL(s.Store)
 	}
 	if s.Cluster != nil && d.Reason != "" {
-		desired.JobDefaults = resource.JobDefaultsToRecord(s.Cluster)
+		desired.Record.JobDefaults = resource.JobDefaultsToRecord(s.Cluster)
 	}
 	if equality.Semantic.DeepEqual(b.Status, desired) {
 		return r.backupActor().AnnotateStoredAs(ctx, b)

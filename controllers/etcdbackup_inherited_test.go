@@ -135,11 +135,11 @@ func TestScheduleFindsFormerLineage(t *testing.T) {
 	s.finishStoreCheck(backupformat.Result{Lineages: []backupformat.Lineage{
 		{ID: clusterID, Timeline: clusterID, CreatedAt: time.Now()}, {ID: 0xf0, Timeline: 0xf0, CreatedAt: time.Now()},
 	}})
-	s.wantScheduleCondition(v1alpha1.ConditionHealthy, metav1.ConditionFalse, string(reason.FormerBackupsFound), `"acknowledgedLineages":["f0"]`)
+	s.wantScheduleCondition(v1alpha1.ConditionHealthy, metav1.ConditionFalse, string(reason.FormerBackupsFound), `"acknowledgedClusterIDs":["f0"]`)
 	s.wantSteadyState()
 	own := s.runBackup(true)
-	s.wantBackupHealth(metav1.ConditionFalse, string(reason.FormerBackupsFound), `"acknowledgedLineages":["f0"]`)
-	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.AcknowledgedLineages = []string{"f0"} })
+	s.wantBackupHealth(metav1.ConditionFalse, string(reason.FormerBackupsFound), `"acknowledgedClusterIDs":["f0"]`)
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.AcknowledgedClusterIDs = []string{"f0"} })
 	s.settleSchedule()
 	s.wantBackupHealth(metav1.ConditionTrue, string(reason.BackupRecent), own)
 	s.wantBackups(append(former, own)...)

@@ -84,9 +84,9 @@ func (r *EtcdBackupStoreReconciler) performAction(ctx context.Context, o stores.
 
 // updateStatus applies the status if it has changed, and emits an Event if the Ready condition has another reason.
 func (r *EtcdBackupStoreReconciler) updateStatus(ctx context.Context, store *v1alpha1.EtcdBackupStore, desired v1alpha1.EtcdBackupStoreStatus) error {
-	desired.Operator, desired.Jobs = r.Observer.Self, v1alpha1.OperatorJobSettings{Image: r.Actor.BackupImage, Proxy: map[string]string{}}
+	desired.Operator, desired.Record.Jobs = r.Observer.Self, v1alpha1.OperatorJobSettings{Image: r.Actor.BackupImage, Proxy: map[string]string{}}
 	for _, e := range r.Actor.ProxyEnv {
-		desired.Jobs.Proxy[e.Name] = e.Value
+		desired.Record.Jobs.Proxy[e.Name] = e.Value
 	}
 	if equality.Semantic.DeepEqual(store.Status, desired) {
 		return nil

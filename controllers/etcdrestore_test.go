@@ -37,7 +37,7 @@ func TestRestoreStatus(t *testing.T) {
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}}
 	r.Spec.ClusterName, r.Spec.Source = "nobody", v1alpha1.RestoreSourceBackup
 	r.Spec.Backup = &v1alpha1.BackupSelector{BackupName: "first"}
-	r.Spec.ReplacesTimeline = clusterID.String()
+	r.Spec.ReplacesClusterID = clusterID.String()
 	withoutCluster := r.DeepCopy()
 	r.Spec.ClusterName, withoutCluster.Name = "demo", "other"
 	create(t, r)
@@ -112,7 +112,7 @@ func TestRestoreChecksCapacity(t *testing.T) {
 	updateStatus(t, b)
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}}
 	r.Spec.ClusterName, r.Spec.Source, r.Spec.Backup = "demo", v1alpha1.RestoreSourceBackup, &v1alpha1.BackupSelector{BackupName: "first"}
-	r.Spec.ReplacesTimeline = clusterID.String()
+	r.Spec.ReplacesClusterID = clusterID.String()
 	create(t, r)
 	wantBlocked := func(reason, message string) {
 		t.Helper()

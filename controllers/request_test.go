@@ -144,7 +144,7 @@ func TestNewClusterDoesNotRestart(t *testing.T) {
 // TestMaintenanceRequests verifies that each value of the annotation is answered once, with a result in the status.
 func TestMaintenanceRequests(t *testing.T) {
 	r := newRequestRun(t)
-	r.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Maintenance.Defragmentation.Disabled = true })
+	r.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Maintenance.Defragmentation.Policy = v1alpha1.DefragmentWhenFull })
 	for _, a := range r.agents {
 		a.updateReport(func(r *memberapi.Report) {
 			r.Etcd.DBSize, r.Etcd.Defragmented = 8000, &memberapi.Defragmentation{Number: 4}

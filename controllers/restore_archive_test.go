@@ -43,7 +43,7 @@ func TestRestoreFromArchive(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}, Spec: v1alpha1.EtcdRestoreSpec{
-		ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, ReplacesTimeline: clusterID.String(), DryRun: true,
+		ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, ReplacesClusterID: clusterID.String(), DryRun: true,
 		Backup: &v1alpha1.BackupSelector{StoreName: f.createStore(mainStore, "volume://backups").Name},
 	}}
 	for _, a := range f.agents {

@@ -27,7 +27,7 @@ type keptFixture struct {
 func newKeptFixture(t *testing.T) keptFixture {
 	f := newClusterFixture(t, 1, nil)
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}, Spec: v1alpha1.EtcdRestoreSpec{
-		ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, ReplacesTimeline: clusterID.String(),
+		ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, ReplacesClusterID: clusterID.String(),
 		Backup: &v1alpha1.BackupSelector{StoreName: f.createStore(mainStore, "volume://backups").Name, At: reachedTime},
 	}}
 	create(t, r)

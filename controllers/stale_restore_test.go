@@ -27,16 +27,16 @@ func TestStaleRestore(t *testing.T) {
 				f.wantRejected(action.BeginRestore{Name: r.Name, UID: string(r.UID), Epoch: 2}, "does not name timeline")
 			}
 			f.wantRestoreCondition(early, "QuorumAvailable", "will not run")
-			f.wantRestoreCondition(old, "TimelineMismatch", "will not run")
-			wantCondition(t, old.Status.Conditions, v1alpha1.ConditionFailed, metav1.ConditionTrue, "TimelineMismatch")
+			f.wantRestoreCondition(old, "ClusterIDMismatch", "will not run")
+			wantCondition(t, old.Status.Conditions, v1alpha1.ConditionFailed, metav1.ConditionTrue, "ClusterIDMismatch")
 
 			f.loseQuorum()
 			f.wantRestoreCondition(early, "QuorumAvailable", "will not run")
 			f.wantNextRestore("")
 			f.wantRejected(action.BeginRestore{Name: early.Name, UID: string(early.UID), Epoch: 1}, "not asked for")
 
-			f.wantRestoreCondition(unnamed, "TimelineRequired", fmt.Sprintf(`"replacesTimeline":"%s"`, clusterID))
-			unnamed.Spec.ReplacesTimeline = clusterID.String()
+			f.wantRestoreCondition(unnamed, "ClusterIDRequired", fmt.Sprintf(`"replacesClusterID":"%s"`, clusterID))
+			unnamed.Spec.ReplacesClusterID = clusterID.String()
 			update(t, unnamed)
 			f.wantNextRestore("unnamed")
 		})
@@ -64,14 +64,14 @@ func TestDryRunNeedsNoTimeline(t *testing.T) {
 	if r.Status.FormerClusterID != clusterID.String() {
 		t.Errorf("the status is %+v", r.Status)
 	}
-	r.Spec.ReplacesTimeline = "dead"
+	r.Spec.ReplacesClusterID = "dead"
 	update(t, r)
 	f.wantRestoreCondition(r, "DryRunBlocked", "is dead, but")
 }
 
 func (f *clusterFixture) newRestore(name string, source v1alpha1.RestoreSourceType, replaces string) *v1alpha1.EtcdRestore {
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: name}}
-	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: f.cluster.Name, ReplacesTimeline: replaces, Source: source}
+	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: f.cluster.Name, ReplacesClusterID: replaces, Source: source}
 	if source == v1alpha1.RestoreSourceBackup {
 		r.Spec.Backup = &v1alpha1.BackupSelector{BackupName: "first"}
 	}

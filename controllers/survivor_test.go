@@ -24,7 +24,7 @@ func newSurvivorFixture(t *testing.T) (*clusterFixture, *v1alpha1.EtcdRestore) {
 	t.Helper()
 	f := newClusterFixture(t, 3, nil)
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}}
-	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", ReplacesTimeline: clusterID.String(), Source: v1alpha1.RestoreSourceSurvivor}
+	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", ReplacesClusterID: clusterID.String(), Source: v1alpha1.RestoreSourceSurvivor}
 	create(t, r)
 	return f, r
 }
@@ -170,7 +170,7 @@ func TestCreateRestore(t *testing.T) {
 	f.mustRunAction(action.CreateRestore{})
 	list := &v1alpha1.EtcdRestoreList{}
 	listInto(t, list, client.InNamespace(f.cluster.Namespace))
-	if len(list.Items) != 1 || !metav1.IsControlledBy(&list.Items[0], f.cluster) || list.Items[0].Spec.ReplacesTimeline != clusterID.String() ||
+	if len(list.Items) != 1 || !metav1.IsControlledBy(&list.Items[0], f.cluster) || list.Items[0].Spec.ReplacesClusterID != clusterID.String() ||
 		list.Items[0].Spec.Source != v1alpha1.RestoreSourceSurvivor || !strings.HasPrefix(list.Items[0].Name, "demo-survivor-") {
 		t.Errorf("the EtcdRestores are %+v", list.Items)
 	}

@@ -14,7 +14,7 @@ body:
 - type: textarea
   id: describe
   attributes:
-    label: Output of `kubectl describe etcd NAME`
+    label: Output of `kubectl describe etcdcluster NAME`
     render: text
   validations:
     required: true

@@ -1,5 +1,6 @@
 // Package reason declares the reasons in the conditions and Events of all of Quorate's kinds.
-// Programs compare these values. Messages are for people, and may change in any release.
+// Programs compare these values, never messages, which are for people. Until the API is v1beta1, a minor release may rename or
+// remove a reason. Only the types of conditions are promised: see docs/compatibility.md.
 //
 // docs/conditions.md is generated from the comment of each constant. The comment gives the meaning; advice is in status.diagnoses.
 // A reason that several kinds use is declared once, with a paragraph such as "For an EtcdBackup:" for each further meaning.

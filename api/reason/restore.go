@@ -10,10 +10,10 @@ const (
 	DryRun Reason = "DryRun"
 	// DryRunBlocked: spec.dryRun is true, and the restore could not start or would have no effect.
 	DryRunBlocked Reason = "DryRunBlocked"
-	// TimelineRequired: spec.replacesTimeline is not set, so nothing is changed.
-	TimelineRequired Reason = "TimelineRequired"
-	// TimelineMismatch: the cluster is not on the timeline in spec.replacesTimeline. The EtcdRestore never runs.
-	TimelineMismatch Reason = "TimelineMismatch"
+	// ClusterIDRequired: spec.replacesClusterID is not set, so nothing is changed.
+	ClusterIDRequired Reason = "ClusterIDRequired"
+	// ClusterIDMismatch: spec.replacesClusterID is not the ID of the cluster. The EtcdRestore never runs.
+	ClusterIDMismatch Reason = "ClusterIDMismatch"
 	// QuorumAvailable: the cluster had a quorum, so it needed no recovery from a survivor. The EtcdRestore never runs.
 	QuorumAvailable Reason = "QuorumAvailable"
 	// WaitingForOtherRestore: another EtcdRestore of this cluster runs first.
@@ -26,6 +26,6 @@ const (
 	//
 	// For an EtcdBackupSchedule: there is no EtcdCluster with this name. No backup is created or deleted.
 	ClusterNotFound Reason = "ClusterNotFound"
-	// AlreadyRestored: an EtcdRestore with this name has already replaced that timeline. This one never runs.
+	// AlreadyRestored: an EtcdRestore with this name has already replaced the data with that cluster ID. This one never runs.
 	AlreadyRestored Reason = "AlreadyRestored"
 )

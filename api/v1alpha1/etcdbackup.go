@@ -308,11 +308,6 @@ type EtcdBackupStatus struct {
 	// +optional
 	Operator string `json:"operator,omitempty"`
 
-	// The pod settings that the backup's Job inherited from the EtcdCluster, without environment
-	// variables. Jobs use them after the EtcdCluster was deleted.
-	// +optional
-	JobDefaults *PodTemplate `json:"jobDefaults,omitempty"`
-
 	// The operator's private bookkeeping. It can change in any release: do not read or edit it.
 	// +optional
 	Record BackupRecord `json:"record,omitzero"`
@@ -329,6 +324,11 @@ type BackupRecord struct {
 	// True if a Job may have deleted part of the data.
 	// +optional
 	MaybePartlyDeleted bool `json:"maybePartlyDeleted,omitempty"`
+
+	// The pod settings that the backup's Job inherited from the EtcdCluster, without environment
+	// variables. Jobs use them after the EtcdCluster was deleted.
+	// +optional
+	JobDefaults *PodTemplate `json:"jobDefaults,omitempty"`
 }
 
 // BackupHashKV is etcd's hash over all keys and their history, up to a revision.

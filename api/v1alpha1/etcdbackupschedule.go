@@ -142,15 +142,15 @@ type EtcdBackupScheduleSpec struct {
 	// +optional
 	Drill *BackupDrill `json:"drill,omitempty"`
 
-	// IDs from status.storedLineages that you know about. If the store has backups under the
-	// cluster's name from a lineage that the cluster does not continue, BackupHealthy is False
-	// until you list it here. This deletes nothing. Default: none.
+	// IDs of other clusters with this name whose backups you know about, such as a cluster that
+	// was deleted and created again empty. While the store has such backups, BackupHealthy is
+	// False, and its message shows the ID to list here. This deletes nothing. Default: none.
 	// +kubebuilder:validation:MaxItems=64
 	// +kubebuilder:validation:items:Pattern=`^[0-9a-f]{1,16}$`
 	// +kubebuilder:validation:items:MaxLength=16
 	// +listType=set
 	// +optional
-	AcknowledgedLineages []string `json:"acknowledgedLineages,omitempty"`
+	AcknowledgedClusterIDs []string `json:"acknowledgedClusterIDs,omitempty"`
 }
 
 // ScheduledBackupTemplate holds the settings of each backup that a schedule creates.
@@ -216,12 +216,12 @@ type EtcdBackupScheduleStatus struct {
 	// +optional
 	UnreadableBackups int32 `json:"unreadableBackups,omitempty"`
 
-	// The lineages that have backups under the cluster's name in the store, as of the last
-	// successful check. At most 8: first the timelines with a `relation`, then the newest.
+	// The clusters that have backups under this cluster's name in the store, as of the last
+	// successful check. At most 8: first those with a `relation`, then the newest.
 	// +kubebuilder:validation:MaxItems=8
 	// +listType=atomic
 	// +optional
-	StoredLineages []StoredLineage `json:"storedLineages,omitempty"`
+	StoredClusters []StoredCluster `json:"storedClusters,omitempty"`
 
 	// Names of the backups in progress.
 	// +kubebuilder:validation:MaxItems=16
@@ -301,9 +301,9 @@ type RecoveryCheck struct {
 	Problem string `json:"problem,omitempty"`
 }
 
-// StoredLineage describes the newest backup of one lineage in a store.
-type StoredLineage struct {
-	// ID of the lineage, in hexadecimal digits.
+// StoredCluster describes the newest backup of one cluster in a store.
+type StoredCluster struct {
+	// The ID that the cluster had before any restore, in hexadecimal digits. With a `relation`, it equals `timeline`.
 	// +kubebuilder:validation:MaxLength=16
 	// +required
 	ID string `json:"id"`
@@ -313,7 +313,7 @@ type StoredLineage struct {
 	// +required
 	Timeline string `json:"timeline"`
 
-	// Set for a timeline of the cluster's own lineage, whose ID is then in `id` too. Descendant: another
+	// Set for a timeline that shares its origin with this cluster. Descendant: another
 	// cluster was restored from this one, and writes under its name. Skipped: this cluster
 	// began with older data of that timeline than this store has.
 	// +kubebuilder:validation:MaxLength=16

@@ -173,10 +173,6 @@ type EtcdBackupStoreStatus struct {
 	// +optional
 	Operator string `json:"operator,omitempty"`
 
-	// What the operator gives its Jobs. `kubectl quorate` gives the same to the Job that reads this store.
-	// +optional
-	Jobs OperatorJobSettings `json:"jobs,omitzero"`
-
 	// The operator's private bookkeeping. It can change in any release: do not read or edit it.
 	// +optional
 	Record StoreRecord `json:"record,omitzero"`
@@ -200,6 +196,10 @@ type StoreRecord struct {
 	// The inputs of the last check. If one of them changes, the store is checked again.
 	// +optional
 	LastCheckInputs InputHashes `json:"lastCheckInputs,omitzero"`
+
+	// What the operator gives its Jobs. `kubectl quorate` gives the same to the Job that reads this store.
+	// +optional
+	Jobs OperatorJobSettings `json:"jobs,omitzero"`
 }
 
 // InputHashes has a hash for each input of a backup or a check. An input that does not apply is empty.

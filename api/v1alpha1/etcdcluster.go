@@ -97,8 +97,8 @@ type EtcdClusterSpec struct {
 	// +optional
 	TLS TLS `json:"tls,omitzero"`
 
-	// etcd's own authentication, which EtcdUsers need. It requires TLS. Default: Quorate leaves
-	// authentication and all users as they are.
+	// etcd's own authentication, which EtcdUsers need. Default: Quorate leaves authentication
+	// and all users as they are.
 	// +optional
 	Auth *Auth `json:"auth,omitempty"`
 
@@ -215,6 +215,11 @@ type Bootstrap struct {
 	// +optional
 	From *BootstrapSource `json:"from,omitempty"`
 
+	// Settings of the pod that delivers the data of `restore` or `from`. Default: for a backup,
+	// `spec.job` of its EtcdBackup, then that of its store; otherwise the settings of the members.
+	// +optional
+	Job *JobTemplate `json:"job,omitempty"`
+
 	// What to do if the store answers that it has no backup of the cluster. With StartEmpty,
 	// the same manifest serves the first day and a disaster. A store that is down, refuses access or
 	// does not exist never counts as empty. Default: Fail.
@@ -322,10 +327,4 @@ type BackupSelector struct {
 	// +kubebuilder:validation:Minimum=1
 	// +optional
 	Revision int64 `json:"revision,omitempty"`
-
-	// Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup, then
-	// that of the store, then the cluster's settings. In an EtcdRestore, this is the only field
-	// here that you can change; then delete the existing Job, and Quorate recreates it.
-	// +optional
-	Job *JobTemplate `json:"job,omitempty"`
 }

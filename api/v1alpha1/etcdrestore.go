@@ -78,15 +78,16 @@ const (
 const DefaultKeepOldFor = 168 * time.Hour
 
 // EtcdRestoreSpec specifies which cluster to restore, and from what. `clusterName`,
-// `source` and `backup` (except `backup.job`) are immutable. After creation, `dryRun` can
-// be turned off, but not on, and `replacesTimeline` can be added, but not changed.
+// `source` and `backup` are immutable. After creation, `dryRun` can be turned off, but not
+// on, and `replacesClusterID` can be added, but not changed.
 //
 // +kubebuilder:validation:XValidation:rule=`self.source == 'Backup' ? has(self.backup) : !has(self.backup)`,fieldPath=".backup",message="spec.backup is required with source Backup and not allowed otherwise; specify it, or remove it for source Survivor"
 // +kubebuilder:validation:XValidation:rule=`self.source == 'Survivor' || !has(self.lostMembers)`,fieldPath=".lostMembers",message="spec.lostMembers is only allowed with source Survivor; remove it"
+// +kubebuilder:validation:XValidation:rule=`self.source == 'Backup' || !has(self.job)`,fieldPath=".job",message="spec.job is only allowed with source Backup, because no Job runs otherwise; remove it"
 // +kubebuilder:validation:XValidation:rule=`self.clusterName == oldSelf.clusterName && self.source == oldSelf.source`,message="spec.clusterName and spec.source are immutable; create another EtcdRestore"
 // +kubebuilder:validation:XValidation:rule=`has(self.backup) == has(oldSelf.backup) && (!has(self.backup) || (has(self.backup.backupName) ? has(oldSelf.backup.backupName) && self.backup.backupName == oldSelf.backup.backupName : !has(oldSelf.backup.backupName)) && (has(self.backup.storeName) ? has(oldSelf.backup.storeName) && self.backup.storeName == oldSelf.backup.storeName : !has(oldSelf.backup.storeName)) && (has(self.backup.clusterName) ? has(oldSelf.backup.clusterName) && self.backup.clusterName == oldSelf.backup.clusterName : !has(oldSelf.backup.clusterName)) && (has(self.backup.clusterNamespace) ? has(oldSelf.backup.clusterNamespace) && self.backup.clusterNamespace == oldSelf.backup.clusterNamespace : !has(oldSelf.backup.clusterNamespace)) && (has(self.backup.exclude) ? has(oldSelf.backup.exclude) && self.backup.exclude == oldSelf.backup.exclude : !has(oldSelf.backup.exclude)) && (has(self.backup.storedName) ? has(oldSelf.backup.storedName) && self.backup.storedName == oldSelf.backup.storedName : !has(oldSelf.backup.storedName)) && (has(self.backup.claimName) ? has(oldSelf.backup.claimName) && self.backup.claimName == oldSelf.backup.claimName : !has(oldSelf.backup.claimName)) && (has(self.backup.file) ? has(oldSelf.backup.file) && self.backup.file == oldSelf.backup.file : !has(oldSelf.backup.file)) && (has(self.backup.at) ? has(oldSelf.backup.at) && self.backup.at == oldSelf.backup.at : !has(oldSelf.backup.at)) && (has(self.backup.revision) ? has(oldSelf.backup.revision) && self.backup.revision == oldSelf.backup.revision : !has(oldSelf.backup.revision)) && (has(self.backup.allowUnprotected) && self.backup.allowUnprotected) == (has(oldSelf.backup.allowUnprotected) && oldSelf.backup.allowUnprotected))`,fieldPath=".backup",message="spec.backup is immutable, because the restore may have already started; create another EtcdRestore"
 // +kubebuilder:validation:XValidation:rule=`!(has(self.dryRun) && self.dryRun) || (has(oldSelf.dryRun) && oldSelf.dryRun)`,fieldPath=".dryRun",message="spec.dryRun cannot be set later, because the restore may have already started; to cancel it, delete the EtcdRestore"
-// +kubebuilder:validation:XValidation:rule=`!has(oldSelf.replacesTimeline) || has(self.replacesTimeline) && self.replacesTimeline == oldSelf.replacesTimeline`,fieldPath=".replacesTimeline",message="spec.replacesTimeline is immutable once it is set; create another EtcdRestore"
+// +kubebuilder:validation:XValidation:rule=`!has(oldSelf.replacesClusterID) || has(self.replacesClusterID) && self.replacesClusterID == oldSelf.replacesClusterID`,fieldPath=".replacesClusterID",message="spec.replacesClusterID is immutable once it is set; create another EtcdRestore"
 type EtcdRestoreSpec struct {
 	// Name of the EtcdCluster whose data is replaced, in the same namespace. No
 	// default.
@@ -95,14 +96,14 @@ type EtcdRestoreSpec struct {
 	// +required
 	ClusterName string `json:"clusterName"`
 
-	// The timeline whose data is replaced: `status.clusterID` of the EtcdCluster. Every restore
-	// starts a new timeline, so an outdated EtcdRestore cannot replace newer data: it fails
+	// `status.clusterID` of the EtcdCluster whose data is replaced. Every restore gives the
+	// cluster a new ID, so an outdated EtcdRestore cannot replace newer data: it fails
 	// permanently. Without this field nothing is changed, and the condition Complete shows the
 	// line to add. A dry run does not need it. No default.
 	// +kubebuilder:validation:MaxLength=16
 	// +kubebuilder:validation:Pattern=`^[1-9a-f][0-9a-f]{0,15}$`
 	// +optional
-	ReplacesTimeline string `json:"replacesTimeline,omitempty"`
+	ReplacesClusterID string `json:"replacesClusterID,omitempty"`
 
 	// Where the data comes from. Backup: the backup specified in `backup`; all pods are
 	// stopped, and the cluster is formed again on new volumes. Survivor: the remaining member
@@ -113,6 +114,12 @@ type EtcdRestoreSpec struct {
 	// The backup to restore, for source Backup; `{}` is the newest one in the cluster's store. No default.
 	// +optional
 	Backup *BackupSelector `json:"backup,omitempty"`
+
+	// Settings of the pods that read the backup, for source Backup. After a change, delete the
+	// existing Job, and Quorate recreates it. Default: `spec.job` of the EtcdBackup, then that of
+	// the store, then the settings of the members.
+	// +optional
+	Job *JobTemplate `json:"job,omitempty"`
 
 	// IDs of permanently lost members, as etcd prints them, for source Survivor. Only needed
 	// for members that Quorate cannot prove to be lost. They must never run again.
@@ -170,8 +177,8 @@ type EtcdRestoreStatus struct {
 	// +optional
 	CompletionTime *metav1.Time `json:"completionTime,omitempty"`
 
-	// The cluster's ID before the restore, as etcd prints it. For a dry run, the timeline that
-	// would be replaced.
+	// The cluster's ID before the restore, as etcd prints it. For a dry run, the value
+	// for `spec.replacesClusterID`.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	FormerClusterID string `json:"formerClusterID,omitempty"`

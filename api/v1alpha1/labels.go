@@ -46,7 +46,7 @@ const (
 	// AnnotationOperator is set by a user on an EtcdCluster to select the operator that manages it, as namespace/name.
 	AnnotationOperator = GroupName + "/operator"
 	// AnnotationSourceStopped is set by `kubectl quorate import` on the new EtcdCluster once no member of the source runs. Its
-	// value is FENCE/REVISION. If both match status.move, the operator lets the cluster accept writes.
+	// value is FENCE/REVISION. If both are those of the move, the operator lets the cluster accept writes.
 	AnnotationSourceStopped = GroupName + "/source-stopped"
 	// AnnotationTargetStopped is set by a user on the source of a move that `kubectl quorate import` cannot undo, once no member of the
 	// new cluster runs. Its value is the fence. The operator then allows restores and recoveries, and lifts that fence.

@@ -45,14 +45,26 @@ type Compaction struct {
 	Policy CompactionPolicy `json:"policy,omitempty"`
 }
 
+// DefragmentationPolicy specifies when Quorate defragments the members without a request.
+// +kubebuilder:validation:Enum=WhenNeeded;WhenFull
+type DefragmentationPolicy string
+
+const (
+	// DefragmentWhenNeeded defragments a member that has reached the thresholds, when the schedule allows it.
+	DefragmentWhenNeeded DefragmentationPolicy = "WhenNeeded"
+	// DefragmentWhenFull defragments only when etcd rejects writes because the database is full.
+	DefragmentWhenFull DefragmentationPolicy = "WhenFull"
+)
+
 // Defragmentation configures when a member's database is rewritten without its free pages.
 // A database that has reached its quota is defragmented without waiting for the thresholds
 // or the schedule.
 type Defragmentation struct {
-	// Whether to turn off defragmentation, except when etcd rejects writes because the
-	// database is full. Default: false.
+	// WhenNeeded defragments a member that has reached `freePercent` and `minFree`, when `schedule`
+	// allows it. WhenFull defragments only when etcd rejects writes because the database is full.
+	// `kubectl quorate defrag` works with both. Default: WhenNeeded.
 	// +optional
-	Disabled bool `json:"disabled,omitempty"`
+	Policy DefragmentationPolicy `json:"policy,omitempty"`
 
 	// Minimum share of the database that must be free for defragmentation to start, in
 	// percent; between 10 and 90. Default: 45.

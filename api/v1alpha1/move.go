@@ -18,20 +18,10 @@ type BootstrapSource struct {
 	// +listType=atomic
 	// +optional
 	Replaces []string `json:"replaces,omitempty"`
-
-	// Settings for the pod that copies the data. Default: those of the members.
-	// +optional
-	Job *JobTemplate `json:"job,omitempty"`
 }
 
 // MoveStatus is the state of a move from `spec.bootstrap.from` to this cluster.
 type MoveStatus struct {
-	// Member ID, in hexadecimal, of the CORRUPT alarm that must stop the writes of the source.
-	// The members start only on a copy that contains this alarm.
-	// +kubebuilder:validation:MaxLength=16
-	// +required
-	Fence string `json:"fence,omitempty"`
-
 	// The step that the move has reached.
 	// +required
 	Phase MovePhase `json:"phase,omitempty"`
@@ -40,13 +30,22 @@ type MoveStatus struct {
 	// +optional
 	SizeBytes int64 `json:"sizeBytes,omitempty"`
 
-	// While the phase is Rehearsed, how long the rehearsal's copy took, in milliseconds.
-	// +optional
-	CopyMillis int64 `json:"copyMillis,omitempty"`
-
 	// The last revision of the source, at which this cluster begins. Not set before the phase Fenced.
 	// +optional
 	Revision int64 `json:"revision,omitempty"`
+}
+
+// MoveRecord is what the operator tells `kubectl quorate import` about a move, in addition to MoveStatus.
+type MoveRecord struct {
+	// Member ID, in hexadecimal, of the CORRUPT alarm that must stop the writes of the source.
+	// The members start only on a copy that contains this alarm.
+	// +kubebuilder:validation:MaxLength=16
+	// +optional
+	Fence string `json:"fence,omitempty"`
+
+	// While the phase is Rehearsed, how long the rehearsal's copy took, in milliseconds.
+	// +optional
+	CopyMillis int64 `json:"copyMillis,omitempty"`
 }
 
 // MovePhase is a step of a move.

@@ -66,6 +66,10 @@ type ClusterRecord struct {
 	// +optional
 	Fence string `json:"fence,omitempty"`
 
+	// The move to this cluster. It is set together with `status.move`.
+	// +optional
+	Move MoveRecord `json:"move,omitzero"`
+
 	// What the users were last reconciled with. Not set while authentication is unmanaged.
 	// +optional
 	Auth AuthRecord `json:"auth,omitzero"`

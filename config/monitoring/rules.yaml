@@ -51,7 +51,7 @@ spec:
       annotations:
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quorateclusternotready
         summary: etcd cluster {{ $labels.namespace }}/{{ $labels.name }} is not ready.
-        description: See its condition Ready with `kubectl -n {{ $labels.namespace }} describe etcd {{ $labels.name }}`.
+        description: See its condition Ready with `kubectl -n {{ $labels.namespace }} describe etcdcluster {{ $labels.name }}`.
     - alert: QuorateClusterStalled
       expr: quorate_cluster_stalled == 1
       for: 1m
@@ -69,7 +69,7 @@ spec:
       annotations:
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratequorumlost
         summary: etcd cluster {{ $labels.namespace }}/{{ $labels.name }} has lost its quorum.
-        description: It serves nothing until more of its members are back. See `kubectl -n {{ $labels.namespace }} describe etcd {{ $labels.name }}`.
+        description: It serves nothing until more of its members are back. See `kubectl -n {{ $labels.namespace }} describe etcdcluster {{ $labels.name }}`.
     - alert: QuorateNoFaultTolerance
       expr: quorate_cluster_quorum_margin == 0 and on (namespace, name) sum by (namespace, name) (quorate_cluster_members) > 1
       for: 5m
@@ -105,7 +105,7 @@ spec:
       annotations:
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratebackupunhealthy
         summary: The backups of etcd cluster {{ $labels.namespace }}/{{ $labels.name }} fail or are overdue.
-        description: Its condition BackupHealthy names the cause and the last verified backup. See `kubectl -n {{ $labels.namespace }} describe etcd {{ $labels.name }}`. For an external etcd, describe its EtcdBackupSchedule.
+        description: Its condition BackupHealthy names the cause and the last verified backup. See `kubectl -n {{ $labels.namespace }} describe etcdcluster {{ $labels.name }}`. For an external etcd, describe its EtcdBackupSchedule.
     - alert: QuorateBackupOld
       expr: time() - quorate_cluster_last_verified_backup_timestamp_seconds > 8 * 24 * 3600
       for: 1h

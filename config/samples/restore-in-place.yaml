@@ -7,9 +7,9 @@ metadata:
   name: demo-back
 spec:
   clusterName: demo
-  # Nothing happens until you name the timeline whose data you give up:
-  #   kubectl get etcd demo -o jsonpath='{.status.clusterID}'
-  # replacesTimeline: "cdf818194e3a8c32"
+  # Nothing happens until you confirm with the ID of the cluster whose data you give up:
+  #   kubectl get etcdcluster demo -o jsonpath='{.status.clusterID}'
+  # replacesClusterID: "cdf818194e3a8c32"
   source: Backup
   backup:
     backupName: demo-first

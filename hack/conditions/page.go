@@ -22,7 +22,7 @@ type section struct {
 
 var sections = []section{
 	{heading: "EtcdCluster", conditionsFile: "conditions.go"},
-	{table: "cluster", text: clusterInvariants + "\nThe reason of `Ready` also appears in the REASON column of `kubectl get etcd`."},
+	{table: "cluster", text: clusterInvariants + "\nThe reason of `Ready` also appears in the REASON column of `kubectl get etcdclusters`."},
 	{
 		heading: "Why a member does not start", table: "member", label: "For a member",
 		text: "The message of the condition describes one of these causes, after the name of the member.",

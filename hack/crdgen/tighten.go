@@ -42,6 +42,7 @@ func tightenCRD(crd schema) error {
 		walkSchema(root, expandMacros)
 		walkSchema(root, constrainByteResources)
 		walkSchema(root, dropDeepDescriptions)
+		dropRecordDescriptions(root)
 		constrainEtcdSettings(root)
 		constrainUpstreamTypes(root)
 	}

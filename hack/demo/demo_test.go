@@ -107,7 +107,7 @@ func TestSecondRunWakesTheCluster(t *testing.T) {
 	t.Chdir(t.TempDir())
 	installFakeCommand(t, "kubectl", `case "$*" in
 		patch*'"hibernated":null'*) touch awake ;;
-		"get etcd"*) test -f awake && echo '{"status": {"conditions": [{"type": "Ready", "status": "True"}]}}' ;;
+		"get etcdcluster"*) test -f awake && echo '{"status": {"conditions": [{"type": "Ready", "status": "True"}]}}' ;;
 	esac`)
 	if err := (&demo{provider: &provider{}}).createCluster(t.Context()); err != nil {
 		t.Error(err)

@@ -93,7 +93,7 @@ func (d *demo) printState(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
 	for _, args := range [][]string{
-		{"get", "etcd,etcdbackupschedules,pods,pvc", "-o", "wide"},
+		{"get", "etcdclusters,etcdbackupschedules,pods,pvc", "-o", "wide"},
 		{"get", "events", "--sort-by=.lastTimestamp", "--field-selector=type=Warning"},
 		{operatorNamespace, "get", "pods"},
 		{operatorNamespace, "logs", operatorDeployment, "--tail=10"},

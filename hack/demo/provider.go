@@ -67,10 +67,11 @@ func newBuiltinProvider(description, stateDir, operatorFile string, setupSteps .
 // newCurrentContextProvider returns the cluster of kubectl's current context. Its nodes must be able to get the images.
 func newCurrentContextProvider() *provider {
 	return &provider{
-		description:    "the current context of kubectl",
-		setupSteps:     []step{{"Check the context", checkCurrentContext}},
-		operatorID:     func(context.Context) (string, error) { return "", nil },
-		cleanupCommand: "kubectl delete -f " + scheduleManifest + " --wait=false && kubectl delete etcd " + clusterName + " && kubectl delete -k config/uninstall",
+		description: "the current context of kubectl",
+		setupSteps:  []step{{"Check the context", checkCurrentContext}},
+		operatorID:  func(context.Context) (string, error) { return "", nil },
+		cleanupCommand: "kubectl delete -f " + scheduleManifest + " --wait=false && kubectl delete etcdcluster " + clusterName +
+			" && kubectl delete -k config/uninstall",
 	}
 }
 
@@ -89,7 +90,7 @@ func checkCurrentContext(ctx context.Context) error {
 	if err != nil || existing == "" {
 		return err
 	}
-	if demoClusters, _ := k.run(ctx, "get", "etcd", "--selector", demoLabel, "-o", "name"); demoClusters == "" {
+	if demoClusters, _ := k.run(ctx, "get", "etcdclusters", "--selector", demoLabel, "-o", "name"); demoClusters == "" {
 		return errors.New("this namespace has data of a cluster named " + clusterName + ", and the demo would destroy one of its volumes. " +
 			"Switch to another namespace: kubectl config set-context --current --namespace NAME")
 	}
@@ -121,7 +122,7 @@ func (p *provider) nextCommands() []string {
 		commands = append(commands, "export PATH="+shellPath(p.kubectl.dir)+`:"$PATH"`)
 	}
 	return append(commands,
-		"kubectl get etcd,pods",
+		"kubectl get etcdclusters,pods",
 		"# Make a backup, and verify it by a restore",
 		"kubectl apply -f config/samples/backup.yaml",
 		"kubectl wait etcdbackup/demo-first --for=condition=Complete --timeout=2m",

@@ -68,7 +68,7 @@ func (d *demo) fetchNewMilestones(ctx context.Context) (messages []string) {
 func (d *demo) waitUntilReady(ctx context.Context, removedMember member) error {
 	lastProgress, lastMessage := time.Now(), ""
 	return poll(ctx, "the cluster to become Ready", func() (bool, error) {
-		out, err := d.kubectl.run(ctx, "get", "etcd", clusterName, "-o", "json")
+		out, err := d.kubectl.run(ctx, "get", "etcdcluster", clusterName, "-o", "json")
 		if err != nil {
 			return false, err
 		}
@@ -94,11 +94,12 @@ func (d *demo) createCluster(ctx context.Context) error {
 	if err := d.kubectl.printAndRun(ctx, "apply", "-f", sampleManifest); err != nil {
 		return err
 	}
-	if _, err := d.kubectl.run(ctx, "label", "--overwrite", "etcd", clusterName, demoLabel); err != nil {
+	if _, err := d.kubectl.run(ctx, "label", "--overwrite", "etcdcluster", clusterName, demoLabel); err != nil {
 		return err
 	}
 	// kubectl apply keeps these fields if the user has set them since the last run, and each of them would block the demo.
-	if _, err := d.kubectl.run(ctx, "patch", "etcd", clusterName, "--type=merge", "-p", `{"spec":{"hibernated":null,"paused":null,"update":null}}`); err != nil {
+	const resetPatch = `{"spec":{"hibernated":null,"paused":null,"update":null}}`
+	if _, err := d.kubectl.run(ctx, "patch", "etcdcluster", clusterName, "--type=merge", "-p", resetPatch); err != nil {
 		return err
 	}
 	if err := d.waitUntilReady(ctx, member{}); err != nil {
@@ -144,7 +145,7 @@ func (d *demo) rollOut(ctx context.Context) error {
 		snapshotCount = 6000
 	}
 	patch := fmt.Sprintf(`{"spec":{"etcd":{"snapshotCount":%d}}}`, snapshotCount)
-	if err := d.kubectl.printAndRun(ctx, "patch", "etcd", clusterName, "--type=merge", "-p", patch); err != nil {
+	if err := d.kubectl.printAndRun(ctx, "patch", "etcdcluster", clusterName, "--type=merge", "-p", patch); err != nil {
 		return err
 	}
 	if err := d.waitUntilReady(ctx, member{}); err != nil {

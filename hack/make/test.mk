@@ -95,8 +95,11 @@ test-api-oldest: $(gotestsum) kubernetes-oldest ## Run the API tests on the olde
 
 # Older API servers estimate higher costs for validation rules, and may reject a CRD that newer ones accept.
 .PHONY: test-crds-oldest
-test-crds-oldest: $(gotestsum) kubernetes-oldest ## Install the CRDs on the oldest supported release of Kubernetes, and apply the samples
-	@KUBEBUILDER_ASSETS="$(CURDIR)/bin/kubernetes-oldest" $(GOTEST) -tags $(base_tags),envtest -count=1 -run '^TestSamples$$' ./test/api
+test-crds-oldest: $(gotestsum) kubernetes-oldest ## Install the CRDs on the oldest supported release of Kubernetes, apply the samples, and print the use of its limits
+	@mkdir -p dist && rm -f dist/crd-limits.txt
+	@KUBEBUILDER_ASSETS="$(CURDIR)/bin/kubernetes-oldest" QUORATE_CRD_REPORT="$(CURDIR)/dist/crd-limits.txt" \
+		$(GOTEST) -tags $(base_tags),envtest -count=1 -run '^(TestSamples|TestCRDLimits)$$' ./test/api
+	@cat dist/crd-limits.txt
 
 .PHONY: test-fleet
 test-fleet: $(gotestsum) kubernetes-programs ## Test operator processes with many simulated clusters; QUORATE_STORM_CLUSTERS=300 enlarges the storms

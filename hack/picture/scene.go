@@ -30,8 +30,8 @@ func recordScene(ctx context.Context, stateDir string) ([]line, error) {
 	defer t.deleteNamespace()
 	if err := t.runCommands(ctx,
 		"kubectl apply -f config/samples/etcdcluster.yaml",
-		"kubectl wait etcd/demo --for=condition=Ready",
-		"kubectl get etcd"); err != nil {
+		"kubectl wait etcdcluster/demo --for=condition=Ready",
+		"kubectl get etcdclusters"); err != nil {
 		return nil, err
 	}
 	disconnect, err := t.connectEtcdctl(ctx, tmpDir)
@@ -42,9 +42,9 @@ func recordScene(ctx context.Context, stateDir string) ([]line, error) {
 	if err := t.runCommands(ctx,
 		"etcdctl put greeting hello",
 		"kubectl delete pvc/data-demo-0 pod/demo-0 --wait=false",
-		"kubectl get etcd",
-		"kubectl wait etcd/demo --for=condition=Ready",
-		"kubectl get etcd",
+		"kubectl get etcdclusters",
+		"kubectl wait etcdcluster/demo --for=condition=Ready",
+		"kubectl get etcdclusters",
 		"etcdctl get greeting"); err != nil {
 		return nil, err
 	}

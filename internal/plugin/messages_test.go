@@ -62,8 +62,7 @@ func TestMessagesNameWhatExists(t *testing.T) {
 		}
 		for _, edit := range editPattern.FindAllStringSubmatch(message, -1) {
 			isEdited := func(field string) bool { return strings.HasPrefix(edit[1]+".", field+".") }
-			// The rule for spec.backup leaves out the settings of the Job.
-			if slices.ContainsFunc(immutable, isEdited) && edit[1] != "spec.backup.job" && !otherObjectPattern.MatchString(message) {
+			if slices.ContainsFunc(immutable, isEdited) && !otherObjectPattern.MatchString(message) {
 				t.Errorf("%s: %s is immutable, so say which new object gets it: %s", file, edit[1], message)
 			}
 		}

@@ -11,7 +11,7 @@ func newScaleHint() *cobra.Command {
 	return &cobra.Command{
 		Use: "scale", Hidden: true, DisableFlagParsing: true,
 		RunE: func(*cobra.Command, []string) error {
-			return exit.UsageErrorf("this plugin has no scale command. To change the number of members, run `kubectl scale etcd/NAME --replicas=5`. " +
+			return exit.UsageErrorf("this plugin has no scale command. To change the number of members, run `kubectl scale etcdcluster/NAME --replicas=5`. " +
 				"To stop all members and keep the data, run `kubectl quorate hibernate NAME`")
 		},
 	}

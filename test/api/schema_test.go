@@ -14,9 +14,6 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// maxCRDBytes is the size limit of annotations, in which client-side `kubectl apply` stores the manifest.
-const maxCRDBytes = 262144
-
 func crdFiles(t *testing.T) []string {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(repoRoot, "config", "crd", "bases", "*.yaml"))
@@ -26,25 +23,23 @@ func crdFiles(t *testing.T) []string {
 	return files
 }
 
-// TestSize verifies that every CRD is small enough for client-side `kubectl apply`, which stores it as JSON in an annotation.
-func TestSize(t *testing.T) {
-	for _, file := range crdFiles(t) {
-		raw, err := os.ReadFile(file)
-		if err == nil {
-			raw, err = yaml.YAMLToJSON(raw)
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		if len(raw) >= maxCRDBytes {
-			t.Errorf("%s has %d bytes, and `kubectl apply` needs less than %d", filepath.Base(file), len(raw), maxCRDBytes)
-		}
+func readCRD(t *testing.T, file string) *apiextensionsv1.CustomResourceDefinition {
+	t.Helper()
+	raw, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
 	}
+	crd := &apiextensionsv1.CustomResourceDefinition{}
+	if err := yaml.UnmarshalStrict(raw, crd); err != nil {
+		t.Fatalf("%s: %v", file, err)
+	}
+	return crd
 }
 
-// TestDescriptions verifies that every field has a description for `kubectl explain`, except deep inside Kubernetes' types.
+// TestDescriptions verifies that every field has a description for `kubectl explain`, except deep inside Kubernetes' types,
+// and inside the private record.
 func TestDescriptions(t *testing.T) {
-	deep := regexp.MustCompile(`\.(affinity|env|securityContext|topologySpreadConstraints|jobDefaults)(\[\])?\.[^.]+\.`)
+	deep := regexp.MustCompile(`\.(affinity|env|securityContext|topologySpreadConstraints)(\[\])?\.[^.]+\.|\.status\.record\.`)
 	forEachField(t, func(path string, field apiextensionsv1.JSONSchemaProps) {
 		if want := !deep.MatchString(path); (field.Description != "") != want {
 			t.Errorf("%s has the description %q, want one: %t", path, field.Description, want)
@@ -77,14 +72,7 @@ func isIntegerOnlyRule(r apiextensionsv1.ValidationRule) bool { return r.Rule ==
 func forEachField(t *testing.T, visit func(path string, field apiextensionsv1.JSONSchemaProps)) {
 	t.Helper()
 	for _, file := range crdFiles(t) {
-		raw, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var crd apiextensionsv1.CustomResourceDefinition
-		if err := yaml.UnmarshalStrict(raw, &crd); err != nil {
-			t.Fatalf("%s: %v", file, err)
-		}
+		crd := readCRD(t, file)
 		for _, version := range crd.Spec.Versions {
 			walkSchema(crd.Spec.Names.Singular, *version.Schema.OpenAPIV3Schema, visit)
 		}

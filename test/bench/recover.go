@@ -53,7 +53,7 @@ func (s *benchCluster) recoverFromSurvivor(ctx context.Context) error {
 // completeRestore applies an EtcdRestore for the current timeline, and waits until all members are back.
 func (s *benchCluster) completeRestore(ctx context.Context, spec v1alpha1.EtcdRestoreSpec) error {
 	restore := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: "restore-" + s.object.Status.ClusterID, Namespace: namespace}, Spec: spec}
-	restore.Spec.ClusterName, restore.Spec.ReplacesTimeline = s.name(), s.object.Status.ClusterID
+	restore.Spec.ClusterName, restore.Spec.ReplacesClusterID = s.name(), s.object.Status.ClusterID
 	if err := s.b.Create(ctx, restore); err != nil {
 		return err
 	}

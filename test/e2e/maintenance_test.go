@@ -111,7 +111,9 @@ func TestRestoreAboveQuota(t *testing.T) {
 func TestDefragment(t *testing.T) {
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, func(o *v1alpha1.EtcdCluster) {
-		o.Spec.Maintenance.Defragmentation = v1alpha1.Defragmentation{FreePercent: ptr.To[int32](50), MinFree: ptr.To(resource.MustParse("8Mi")), Disabled: true}
+		o.Spec.Maintenance.Defragmentation = v1alpha1.Defragmentation{
+			Policy: v1alpha1.DefragmentWhenFull, FreePercent: ptr.To[int32](50), MinFree: ptr.To(resource.MustParse("8Mi")),
+		}
 	})
 	client := c.client()
 	value := strings.Repeat("v", 256<<10)
@@ -126,7 +128,9 @@ func TestDefragment(t *testing.T) {
 	}
 	before, leader := c.identities(), c.waitForReady().Status.Leader
 	w := c.startWriter(c.pod(leader).Spec.NodeName)
-	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Maintenance.Defragmentation.Disabled = false })
+	c.update(func(o *v1alpha1.EtcdCluster) {
+		o.Spec.Maintenance.Defragmentation.Policy = v1alpha1.DefragmentWhenNeeded
+	})
 	for _, member := range c.memberNames() {
 		member := c.dial(member)
 		eventually(t, mediumTimeout, "the database shrinks", func(ctx context.Context) error {

@@ -73,7 +73,7 @@ func TestNamespaceRestored(t *testing.T) {
 	kubectl(t, "-n", ns.name, "delete", "pvc", "-l", v1alpha1.LabelCluster+"=demo")
 	c = ns.createReadyCluster("demo", 1)
 	c.waitForCondition(v1alpha1.ConditionBackupHealthy, metav1.ConditionFalse, string(reason.FormerBackupsFound), lineage)
-	updateObject(ns, "yearly", &v1alpha1.EtcdBackupSchedule{}, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.AcknowledgedLineages = []string{lineage} })
+	updateObject(ns, "yearly", &v1alpha1.EtcdBackupSchedule{}, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.AcknowledgedClusterIDs = []string{lineage} })
 	c.waitForCondition(v1alpha1.ConditionBackupHealthy, metav1.ConditionUnknown, string(reason.NoBackup))
 	stored = append(stored, afterRestore.objectPrefix()+".db.zst", afterRestore.objectPrefix()+".json")
 	if got := st.listKeys("etcd/" + ns.name + "/demo/"); !slices.Equal(got, slices.Sorted(slices.Values(stored))) {

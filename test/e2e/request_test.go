@@ -48,7 +48,7 @@ func TestRolloutRestart(t *testing.T) {
 // TestRequestedMaintenance verifies move-leader, and defrag while automatic defragmentation is off.
 func TestRequestedMaintenance(t *testing.T) {
 	t.Parallel()
-	c := newNamespace(t).createReadyCluster("demo", 3, func(o *v1alpha1.EtcdCluster) { o.Spec.Maintenance.Defragmentation.Disabled = true })
+	c := newNamespace(t).createReadyCluster("demo", 3, func(o *v1alpha1.EtcdCluster) { o.Spec.Maintenance.Defragmentation.Policy = v1alpha1.DefragmentWhenFull })
 	keys, before, leader := c.writeKeys("before", 20), c.identities(), c.memberName(2)
 	if c.waitForReady().Status.Leader == leader {
 		leader = c.memberName(1)

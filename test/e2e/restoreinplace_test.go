@@ -34,7 +34,7 @@ func (c *cluster) createRestore(backupName, name string, options ...func(*v1alph
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	r.Spec.ClusterName, r.Spec.Source = c.name, v1alpha1.RestoreSourceBackup
 	r.Spec.Backup = &v1alpha1.BackupSelector{BackupName: backupName}
-	r.Spec.ReplacesTimeline = c.object().Status.ClusterID
+	r.Spec.ReplacesClusterID = c.object().Status.ClusterID
 	for _, option := range options {
 		option(r)
 	}
@@ -132,7 +132,7 @@ func TestRestoreInPlace(t *testing.T) {
 	// The first EtcdRestore does nothing when it is re-created, as a GitOps tool would do after its deletion.
 	newKeys := c.writeKeys("after", 10)
 	kubectl(t, "-n", ns.name, "delete", "etcdrestore", "back")
-	c.createRestore("first", "back", func(r *v1alpha1.EtcdRestore) { r.Spec = result.Spec }).waitForReason(reason.TimelineMismatch, "already replaced")
+	c.createRestore("first", "back", func(r *v1alpha1.EtcdRestore) { r.Spec = result.Spec }).waitForReason(reason.ClusterIDMismatch, "already replaced")
 	newKeys.verify()
 
 	c.testAdoptsLatestEpoch()

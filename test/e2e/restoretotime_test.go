@@ -111,7 +111,7 @@ func (s *site) assertBadTargetsRefused() {
 	s.t.Helper()
 	pod := s.pod("demo-0").UID
 	s.apply(formatManifest(v1alpha1.KindEtcdRestore, "beyond", fmt.Sprintf(
-		"clusterName: demo, source: Backup, replacesTimeline: %q, backup: {storeName: %s, revision: 999999}", s.waitForReady().Status.ClusterID, pvcStore)))
+		"clusterName: demo, source: Backup, replacesClusterID: %q, backup: {storeName: %s, revision: 999999}", s.waitForReady().Status.ClusterID, pvcStore)))
 	for at, want := range map[string]string{"2026-01-31T12:00:00": "no zone", "2999-01-01T00:00:00Z": "in the future", "2d": "cannot be selected"} {
 		assertContains(s.t, s.runRefusedPlugin("restore", "demo", "--at", at, "--yes"), want)
 	}

@@ -32,7 +32,7 @@ func TestRobustness(t *testing.T) {
 			t.Parallel()
 			c := newNamespace(t).createReadyCluster("demo", 3, withSoftSpread, func(o *v1alpha1.EtcdCluster) {
 				o.Spec.Etcd.ExtraConfig = map[string]string{"max-wals": "100"} // the validators need every entry since the bootstrap
-				o.Spec.Maintenance.Defragmentation = v1alpha1.Defragmentation{Disabled: true, MinFree: new(resource.MustParse("1Mi"))}
+				o.Spec.Maintenance.Defragmentation = v1alpha1.Defragmentation{Policy: v1alpha1.DefragmentWhenFull, MinFree: new(resource.MustParse("1Mi"))}
 			})
 			traffic := c.startRobustnessTraffic(program, workload)
 			traffic.runPhase("rollout", c.rollOutSetting)
@@ -84,7 +84,9 @@ func (c *cluster) defragmentMembers() {
 	for _, member := range c.memberNames() {
 		sizes[member] = c.waitForEtcdStatus(member, "has a fragmented database", func(s *clientv3.StatusResponse) bool { return s.DbSizeInUse < s.DbSize/2 }).DbSize
 	}
-	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Maintenance.Defragmentation.Disabled = false })
+	c.update(func(o *v1alpha1.EtcdCluster) {
+		o.Spec.Maintenance.Defragmentation.Policy = v1alpha1.DefragmentWhenNeeded
+	})
 	for member, size := range sizes {
 		c.waitForEtcdStatus(member, "has a smaller database", func(s *clientv3.StatusResponse) bool { return s.DbSize < size })
 		c.waitForEvent("Defragment", member)

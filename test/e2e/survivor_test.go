@@ -124,7 +124,7 @@ func (c *cluster) createSurvivorRestore(name string, options ...func(*v1alpha1.E
 	c.t.Helper()
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: c.name, Source: v1alpha1.RestoreSourceSurvivor}
-	r.Spec.ReplacesTimeline = c.object().Status.ClusterID
+	r.Spec.ReplacesClusterID = c.object().Status.ClusterID
 	for _, f := range options {
 		f(r)
 	}

@@ -81,13 +81,14 @@ func (c *Cluster) seedBackup(ctx context.Context, s *v1alpha1.EtcdBackupSchedule
 		return err
 	}
 	b.Status = v1alpha1.EtcdBackupStatus{
-		ObservedGeneration: b.Generation, StartTime: &at, CompletionTime: &at, Record: v1alpha1.BackupRecord{JobUID: uuid.NewString()},
+		ObservedGeneration: b.Generation, StartTime: &at, CompletionTime: &at,
 		Duration: &metav1.Duration{Duration: 2 * time.Second}, SaveDuration: &metav1.Duration{Duration: time.Second},
 		ReadBackDuration: &metav1.Duration{Duration: time.Second}, SizeBytes: 24 << 20, StoredSizeBytes: 6 << 20, DisplaySize: "24.0MiB",
 		Location: resource.BackupLocation(b, store, nil), SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(b.UID))),
 		Revision: 1, HashKV: &v1alpha1.BackupHashKV{Revision: 1, Hash: 1}, ConfirmedBy: cluster.Status.Leader, Verified: b.Spec.Verification,
 		ClusterID: cluster.Status.ClusterID, Timeline: cluster.Status.Timeline, EtcdVersion: Version, Operator: cluster.Status.Operator,
-		JobDefaults: resource.JobDefaultsToRecord(cluster), ScheduleName: s.Name, StoreName: store.Name, StoreURL: store.Spec.URL,
+		ScheduleName: s.Name, StoreName: store.Name, StoreURL: store.Spec.URL,
+		Record: v1alpha1.BackupRecord{JobUID: uuid.NewString(), JobDefaults: resource.JobDefaultsToRecord(cluster)},
 	}
 	complete := metav1.Condition{
 		Type: v1alpha1.ConditionComplete, Status: metav1.ConditionTrue, Reason: string(reason.Complete), ObservedGeneration: b.Generation,

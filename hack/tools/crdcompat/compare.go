@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"maps"
 	"slices"
 	"strings"
 
@@ -37,6 +38,8 @@ func compareCRDs(releasedText, currentText []byte) ([]change, error) {
 	for _, v := range released.Spec.Versions { // crdify only misses a version that the status lists, and a manifest has no status.
 		released.Status.StoredVersions = append(released.Status.StoredVersions, v.Name)
 	}
+	dropFreeStatusFields(&released)
+	dropFreeStatusFields(&current)
 	var changes []change
 	add := func(subject string, results []validations.ComparisonResult) {
 		for _, result := range results {
@@ -56,6 +59,16 @@ func compareCRDs(releasedText, currentText []byte) ([]change, error) {
 	}
 	slices.SortFunc(changes, func(a, b change) int { return cmp.Compare(a.id, b.id) })
 	return changes, nil
+}
+
+// dropFreeStatusFields removes the fields of the status that a release may change. The conditions are promised to users, and
+// the next release continues an operation from the record.
+func dropFreeStatusFields(crd *apiextensionsv1.CustomResourceDefinition) {
+	for _, v := range crd.Spec.Versions {
+		maps.DeleteFunc(v.Schema.OpenAPIV3Schema.Properties["status"].Properties, func(name string, _ apiextensionsv1.JSONSchemaProps) bool {
+			return name != "conditions" && name != "record"
+		})
+	}
 }
 
 var registry = func() validations.Registry {

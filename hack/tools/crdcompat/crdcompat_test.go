@@ -27,6 +27,8 @@ const (
               names: {type: array, x-kubernetes-list-type: atomic, items: {type: string}}
           status:
             properties:
+              leader: {type: string, maxLength: 253}
+              conditions: {type: array, maxItems: 16}
               record: {properties: {epoch: {type: integer}}}
 `
 )
@@ -40,6 +42,9 @@ func TestChanges(t *testing.T) {
 		{"maximum: 9", "maximum: 11", ""},
 		{"Slow", "Slow, Auto", ""},
 		{"{epoch:", "{added: {required: [a], properties: {a: {type: string}}}, epoch:", ""},
+		{"leader", "leaderName", ""},
+		{"maxLength: 253", "maxLength: 63", ""},
+		{"conditions", "states", "status.conditions"},
 		{"maximum: 9", "maximum: 7", "Thing.spec.size"},
 		{"default: 3", "default: 5", "Thing.spec.size"},
 		{", Slow", "", "Thing.spec.mode"},

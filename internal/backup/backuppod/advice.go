@@ -118,14 +118,10 @@ func (a Advisor) Fill(entry advice.Advice) advice.Advice {
 	switch kind := a.ownerKind(); {
 	case kind == v1alpha1.KindEtcdBackup && entry == advice.CorrectJobTemplate: // Its decider knows whether a schedule has the settings.
 		return advice.Advice{}
-	case kind == v1alpha1.KindEtcdRestore:
-		field = "spec.backup.job"
 	case kind == v1alpha1.KindEtcdBackupSchedule:
 		field = "spec.template.job"
-	case kind == v1alpha1.KindEtcdCluster && r.Source.SecretName != "":
-		field = "spec.bootstrap.from.job"
 	case kind == v1alpha1.KindEtcdCluster:
-		field = "spec.bootstrap.restore.job"
+		field = "spec.bootstrap.job"
 	}
 	secret := &corev1.Secret{}
 	if a.ReadSecret != nil && (entry == advice.SetS3Credentials || entry == advice.SetAzureCredentials || entry == advice.SetStoreEndpoint) {

@@ -47,7 +47,7 @@ func (a *Authenticator) newConnectFunc(c *v1alpha1.EtcdCluster) func(context.Con
 		user := c.Annotations[access.AnnotationExplorerUser]
 		if user == "" && access.IsSharedClientDenied(c) {
 			return nil, explorer.Errorf(explorer.CodeDenied, "%[1]s has auth.sharedClient: Denied. Create an EtcdUser for the explorer, "+
-				"allow the explorer's ServiceAccount to get its Secret, and run: kubectl -n %[2]s annotate etcd %[1]s %[3]s=USER",
+				"allow the explorer's ServiceAccount to get its Secret, and run: kubectl -n %[2]s annotate etcdcluster.etcd.quorate.dev %[1]s %[3]s=USER",
 				c.Name, c.Namespace, access.AnnotationExplorerUser)
 		}
 		credentials, err := access.ReadCredentials(ctx, a.kubeClient, c, user)

@@ -113,6 +113,6 @@ var (
 		"If it has replaced this cluster, stop this one")
 	ExcludeDescendant = define("ExcludeDescendant", "Once a copy no longer writes to this store, set {fields}",
 		patchCluster(`spec.bootstrap.restore.exclude=[{ids...}]`))
-	AcknowledgeLineages = define("AcknowledgeLineages", "If this cluster does not need that data, set {fields} in EtcdBackupSchedule {schedule}",
-		patch(thisSchedule, `spec.acknowledgedLineages=[{ids...}]`))
+	AcknowledgeFormerBackups = define("AcknowledgeFormerBackups", "If this cluster does not need that data, set {fields} in EtcdBackupSchedule {schedule}",
+		patch(thisSchedule, `spec.acknowledgedClusterIDs=[{ids...}]`))
 )

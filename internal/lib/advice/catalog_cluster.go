@@ -58,8 +58,8 @@ var (
 		plugin("etcdctl {cluster} -- del --prefix {prefix}"), deletes("those keys"))
 
 	RaiseMaxPause          = define("RaiseMaxPause", "To accept such pauses, set {fields}", patchCluster(`spec.maintenance.defragmentation.maxPause="{pause}"`))
-	DisableDefragmentation = define("DisableDefragmentation", "To defragment only on request or when the database is full, set {fields}",
-		patchCluster(`spec.maintenance.defragmentation.disabled=true`))
+	DefragmentOnlyWhenFull = define("DefragmentOnlyWhenFull", "To defragment only on request or when the database is full, set {fields}",
+		patchCluster(`spec.maintenance.defragmentation.policy="WhenFull"`))
 
 	ExpandVolumes  = define("ExpandVolumes", "To get larger volumes, set {fields}", patchCluster(`spec.storage.size="{size}"`))
 	FreeNodeDisk   = define("FreeNodeDisk", "If the volume is a directory on the node's disk, as on kind and minikube, free space on that disk")

@@ -77,7 +77,7 @@ var (
 		kubectl("scale statefulset.apps {cluster} --replicas={replicas}"))
 	RestoreFromDatabase = define("RestoreFromDatabase", "The database of {pod} can be read, up to revision {revision}. To restore it, create an EtcdRestore",
 		shell(`echo '{"apiVersion":"etcd.quorate.dev/v1alpha1","kind":"EtcdRestore","metadata":{"generateName":"from-volume-"},"spec":{"clusterName":"{cluster}",`+
-			`"replacesTimeline":"{timeline}","source":"Backup","backup":{"claimName":"{pvc}","file":"data/member/snap/db"}}}' | kubectl -n {namespace} create -f -`),
+			`"replacesClusterID":"{id}","source":"Backup","backup":{"claimName":"{pvc}","file":"data/member/snap/db"}}}' | kubectl -n {namespace} create -f -`),
 		deletes("all later writes"), see("docs/lost-quorum.md#corrupt-log-with-an-intact-database"))
 )
 

@@ -9,8 +9,8 @@ var (
 	StartFromBackup = define("StartFromBackup",
 		"To create a cluster from a backup, use spec.bootstrap.restore on new volumes. To replace data, use an EtcdRestore",
 		see("docs/restore.md"))
-	NameTimeline = define("NameTimeline", "To replace the data that the cluster has now, set {fields}",
-		patch(thatRestore, `spec.replacesTimeline="{timeline}"`), deletes("the writes that the restored data lacks"))
+	NameClusterID = define("NameClusterID", "To replace the data that the cluster has now, set {fields}",
+		patch(thatRestore, `spec.replacesClusterID="{id}"`), deletes("the writes that the restored data lacks"))
 	RetryRestoreJob = define("RetryRestoreJob", "When the cause is fixed, delete Job {job} to try again", kubectl("delete job.batch {job}"))
 	RepeatRestore   = define("RepeatRestore", "When the cause is fixed, repeat the restore command. Its flags --backup and --at select other data")
 	RollBackRestore = define("RollBackRestore", "To return to the data that the cluster had, delete EtcdRestore {restore}", kubectl("delete "+thatRestore),
@@ -35,7 +35,7 @@ var (
 	RebuildStatus = define("RebuildStatus", "Do not delete these volumes. If their annotations etcd.quorate.dev/formed are right, have the status rebuilt "+
 		"from them, which changes no data. For that, set {fields}", patch(thisCluster+" --subresource=status", `status.clusterID=null`))
 
-	ApplyRestoreAgain = define("ApplyRestoreAgain", "To restore a backup, apply an EtcdRestore with spec.replacesTimeline: \"{timeline}\"",
+	ApplyRestoreAgain = define("ApplyRestoreAgain", "To restore a backup, apply an EtcdRestore with spec.replacesClusterID: \"{id}\"",
 		see("docs/restore.md#in-place-restore"), givesUp)
 	ReapplyCluster     = define("ReapplyCluster", "To use the later volumes, "+retainVolumes+"Then "+reapplyCluster, givesUp)
 	ReturnToOldVolumes = define("ReturnToOldVolumes", "To return to the older data, "+retainVolumes+

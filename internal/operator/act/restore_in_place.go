@@ -33,7 +33,7 @@ func (a *Actor) beginRestore(ctx context.Context, s *Scope, step action.BeginRes
 	if r := activeRestore(s.Cluster); r != nil {
 		return fmt.Errorf("EtcdRestore %q is under way", r.Name)
 	}
-	if id := s.Cluster.Status.ClusterID; id != "" && id != restore.Spec.ReplacesTimeline {
+	if id := s.Cluster.Status.ClusterID; id != "" && id != restore.Spec.ReplacesClusterID {
 		return fmt.Errorf("EtcdRestore %q does not name timeline %s", step.Name, id)
 	}
 	if err := a.checkRecreationForRestore(ctx, s, restore); err != nil {

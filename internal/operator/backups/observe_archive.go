@@ -58,7 +58,7 @@ func (o Observer) ObserveArchive(ctx context.Context, s *v1alpha1.EtcdBackupSche
 	if last := s.Status.LastDrill; last != nil && last.Result == v1alpha1.DrillFailed {
 		obs.DrillFailedAt = last.CompletionTime.Time
 	}
-	obs.HasPredecessor = len(findFormerLineages(s, c, s.Status.StoredLineages)) > 0
+	obs.HasPredecessor = len(findFormerLineages(s, c, s.Status.StoredClusters)) > 0
 	if obs.ExclusivePVC, err = o.findExclusivePVC(ctx, of.Store); err != nil {
 		return nil, err
 	}

@@ -70,11 +70,11 @@ func mayBeOtherLineage(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) bool {
 
 // findFormerLineages returns the lineages in the schedule's store that the cluster does not continue, unless the user
 // has acknowledged them, or has excluded them from the bootstrap. c may be nil.
-func findFormerLineages(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, stored []v1alpha1.StoredLineage) (former []scheduleplan.Lineage) {
+func findFormerLineages(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, stored []v1alpha1.StoredCluster) (former []scheduleplan.Lineage) {
 	excluded := listExcluded(c)
 	for _, l := range stored {
 		isForeign := l.Relation != "" || isOtherLineage(c, l.ID, l.Timeline)
-		if isForeign && !slices.Contains(s.Spec.AcknowledgedLineages, l.ID) && !slices.Contains(excluded, l.Timeline) {
+		if isForeign && !slices.Contains(s.Spec.AcknowledgedClusterIDs, l.ID) && !slices.Contains(excluded, l.Timeline) {
 			former = append(former, scheduleplan.Lineage{
 				ID: l.ID, LastBackup: ptr.Deref(l.LastBackupTime, metav1.Time{}).Time,
 				Descendant: l.Relation == string(backupformat.Descendant), Skipped: l.Relation == string(backupformat.Skipped),

@@ -45,7 +45,7 @@ func (o Observer) observeStoreCheck(ctx context.Context, s *v1alpha1.EtcdBackupS
 	}
 	res.StoreCheck, check.StartedAt = job, job.CreationTimestamp.Time
 	res.Checked = v1alpha1.EtcdBackupScheduleStatus{
-		Record: v1alpha1.ScheduleRecord{LastStoreCheckScope: job.Annotations[resource.AnnotationStoreCheckScope]}, StoredLineages: s.Status.StoredLineages,
+		Record: v1alpha1.ScheduleRecord{LastStoreCheckScope: job.Annotations[resource.AnnotationStoreCheckScope]}, StoredClusters: s.Status.StoredClusters,
 	}
 	switch check.Finished = jobStatus.State != state.JobRunning; {
 	case jobStatus.Result != nil:
@@ -76,7 +76,7 @@ func findCheckFailure(s *v1alpha1.EtcdBackupSchedule) message.Message {
 // addCheckFindings stores the result of a successful store check.
 func (s *ScheduleResult) addCheckFindings(owner *v1alpha1.EtcdBackupSchedule, r *backupformat.Result) {
 	check, job := &s.Observation.StoreCheck, s.StoreCheck
-	s.Checked.StoredLineages = dropChosenSkips(toStoredLineages(r.Lineages), owner.Status.StoredLineages, s.Cluster)
+	s.Checked.StoredClusters = dropChosenSkips(toStoredClusters(r.Lineages), owner.Status.StoredClusters, s.Cluster)
 	s.Checked.UnreadableBackups = int32(min(max(r.Unreadable, 0), math.MaxInt32))
 	if scope := job.Annotations[resource.AnnotationRecoveryScope]; scope != "" && r.Recovery != nil {
 		const maxNameBytes, maxProblemBytes = 512, 2048 // the limits of the schema
@@ -85,7 +85,7 @@ func (s *ScheduleResult) addCheckFindings(owner *v1alpha1.EtcdBackupSchedule, r 
 			Scope: scope, Backup: bounds.Truncate(name, maxNameBytes), Problem: bounds.Truncate(backuppod.WithStoreURL(job, r.Recovery.Problem), maxProblemBytes),
 		}
 	}
-	s.healthSource.FormerLineages = findFormerLineages(owner, s.Cluster, s.Checked.StoredLineages)
+	s.healthSource.FormerLineages = findFormerLineages(owner, s.Cluster, s.Checked.StoredClusters)
 	check.RemovedCount, check.CleanupRefusal, check.UnreadableCount = r.Cleaned, r.Warning, r.Unreadable
 	check.UnknownFormatCount = r.UnknownFormat + r.UnknownSegments
 	for i, name := range resource.ExpectedBackups(job) {
@@ -100,9 +100,9 @@ func (s *ScheduleResult) addCheckFindings(owner *v1alpha1.EtcdBackupSchedule, r 
 
 // dropChosenSkips removes a skipped parent if the spec asks for older data. It also does so if an earlier check of this timeline
 // reported none: that choice, or the backup from which the cluster began, was removed since. c may be nil.
-func dropChosenSkips(found, recorded []v1alpha1.StoredLineage, c *v1alpha1.EtcdCluster) []v1alpha1.StoredLineage {
-	isSkipped := func(l v1alpha1.StoredLineage) bool { return l.Relation == string(backupformat.Skipped) }
-	isOwn := func(l v1alpha1.StoredLineage) bool { return c != nil && l.Timeline == c.Status.ClusterID }
+func dropChosenSkips(found, recorded []v1alpha1.StoredCluster, c *v1alpha1.EtcdCluster) []v1alpha1.StoredCluster {
+	isSkipped := func(l v1alpha1.StoredCluster) bool { return l.Relation == string(backupformat.Skipped) }
+	isOwn := func(l v1alpha1.StoredCluster) bool { return c != nil && l.Timeline == c.Status.ClusterID }
 	namesBackup := func(entry string) bool { return strings.Contains(entry, ".") }
 	wantsNewest := storeref.OfRecovery(c) != "" && observe.SelectsOwnNewestBackup(c, *c.Spec.Bootstrap.Restore) &&
 		!slices.ContainsFunc(c.Spec.Bootstrap.Restore.Exclude, namesBackup)
@@ -112,12 +112,12 @@ func dropChosenSkips(found, recorded []v1alpha1.StoredLineage, c *v1alpha1.EtcdC
 	return found
 }
 
-func toStoredLineages(found []backupformat.Lineage) (stored []v1alpha1.StoredLineage) {
+func toStoredClusters(found []backupformat.Lineage) (stored []v1alpha1.StoredCluster) {
 	for _, l := range found[:min(len(found), backupformat.MaxLineages)] {
 		if year := l.CreatedAt.UTC().Year(); year < 1970 || year > 9999 { // The API server would reject the whole status.
 			l.CreatedAt = time.Unix(0, 0)
 		}
-		stored = append(stored, v1alpha1.StoredLineage{
+		stored = append(stored, v1alpha1.StoredCluster{
 			ID: l.ID.String(), Timeline: l.Timeline.String(), LastBackupTime: new(metav1.NewTime(l.CreatedAt)), Relation: bounds.Truncate(string(l.Relation), 16),
 		})
 	}

@@ -60,7 +60,7 @@ func ForSchedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time
 	}
 	if v.Performed.Action == scheduleplan.Record {
 		out.LastStoreCheckTime = timeOrNil(v.Observation.StoreCheck.StartedAt)
-		out.Record.LastStoreCheckScope, out.StoredLineages = v.Checked.Record.LastStoreCheckScope, v.Checked.StoredLineages
+		out.Record.LastStoreCheckScope, out.StoredClusters = v.Checked.Record.LastStoreCheckScope, v.Checked.StoredClusters
 		out.Recovery, out.UnreadableBackups = v.Checked.Recovery, v.Checked.UnreadableBackups
 		checked := status.ConditionStatus(v.Performed.ActionReason == reason.StoreChecked)
 		set(metav1.Condition{Type: v1alpha1.ConditionStoreChecked, Status: checked, Reason: string(v.Performed.ActionReason),

@@ -35,7 +35,8 @@ func (o *Observer) observeBootstrapSource(ctx context.Context, c *v1alpha1.EtcdC
 		}
 		return nil
 	}
-	src, from, err := o.observeBackupSource(ctx, c, backupRequest{c, c, *c.Spec.Bootstrap.Restore, "spec.bootstrap.restore", "The cluster begins"})
+	spec := c.Spec.Bootstrap
+	src, from, err := o.observeBackupSource(ctx, c, backupRequest{c, c, *spec.Restore, spec.Job, "spec.bootstrap.restore", "The cluster begins"})
 	res.Observation.BackupSource, res.RestoreFrom = src, from
 	return err
 }
@@ -60,6 +61,7 @@ type backupRequest struct {
 	// requester is the EtcdCluster or EtcdRestore whose spec contains source at fieldPath.
 	requester   client.Object
 	source      v1alpha1.BackupSelector
+	job         *v1alpha1.JobTemplate
 	fieldPath   string
 	startPhrase string
 }
@@ -194,14 +196,14 @@ func (o *Observer) resolveBackup(ctx context.Context, req backupRequest, src *st
 		src.MissingInput = req.waitForStore(problem)
 		return nil, err
 	}
-	return new(resource.RestoreFromBackup(b, store.Spec, req.source)), nil
+	return new(resource.RestoreFromBackup(b, store.Spec, req.source, req.job)), nil
 }
 
 // resolveInStore is resolveBackup for a request that names no EtcdBackup. It ignores the status of the store, because a pending or
 // failed check must not delay a restore.
 func (o *Observer) resolveInStore(ctx context.Context, req backupRequest, src *state.BackupSource) (*resource.RestoreFrom, error) {
 	if pvc := req.source.ClaimName; pvc != "" {
-		return new(resource.RestoreFromStore(req.cluster, v1alpha1.EtcdBackupStoreSpec{URL: "volume://" + pvc}, req.source)), nil
+		return new(resource.RestoreFromStore(req.cluster, v1alpha1.EtcdBackupStoreSpec{URL: "volume://" + pvc}, req.source, req.job)), nil
 	}
 	store, problem, err := o.GetStore(ctx, req.cluster.Namespace, storeref.OfSource(&req.source, req.cluster),
 		AdviseOnStoreName(req.requester, req.source.StoreName, req.cluster))
@@ -209,7 +211,7 @@ func (o *Observer) resolveInStore(ctx context.Context, req backupRequest, src *s
 		src.MissingInput = req.waitForStore(problem)
 		return nil, err
 	}
-	return new(resource.RestoreFromStore(req.cluster, store.Spec, req.source)), nil
+	return new(resource.RestoreFromStore(req.cluster, store.Spec, req.source, req.job)), nil
 }
 
 // waitForStore completes the message of a problem from GetStore, which may be nil.

@@ -53,6 +53,22 @@ func TestOriginUnchecked(t *testing.T) {
 	}
 }
 
+// TestRestoreJobSettings verifies that a bootstrap uses spec.bootstrap.job, and an EtcdRestore its own spec.job.
+func TestRestoreJobSettings(t *testing.T) {
+	backup, _ := newCompleteBackup("b1", "aaa")
+	for _, source := range []v1alpha1.BackupSelector{{}, {BackupName: backup.Name}, {ClaimName: "old", File: "db"}} {
+		c, r, res := newCluster(), newTestRestore(source), &Result{}
+		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &source, Job: &v1alpha1.JobTemplate{PriorityClassName: "bootstrap"}}
+		r.Spec.Job = &v1alpha1.JobTemplate{PriorityClassName: "restore"}
+		must(t, newTestObserver(nil, backup, newStore("volume://backups", "")).observeBootstrapSource(t.Context(), c, res))
+		setFormed(c)
+		_, inPlace := mustObserveRestore(t, c, r, backup)
+		if got := res.RestoreFrom.Job.PriorityClassName + " " + inPlace.Job.PriorityClassName; got != "bootstrap restore" {
+			t.Errorf("%+v: the Jobs have the classes %q", source, got)
+		}
+	}
+}
+
 // TestRestoreSkippedAfterEmptyStart verifies that a cluster that names its own store is not advised to replace its data.
 func TestRestoreSkippedAfterEmptyStart(t *testing.T) {
 	for source, want := range map[*v1alpha1.BackupSelector]bool{

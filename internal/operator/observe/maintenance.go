@@ -27,7 +27,7 @@ const (
 func desiredDefragmentation(c *v1alpha1.EtcdCluster, now time.Time) state.Defragmentation {
 	spec := c.Spec.Maintenance.Defragmentation
 	d := state.Defragmentation{
-		AllowedNow: !spec.Disabled, MinFreePercent: int64(ptr.Deref(spec.FreePercent, defaultFreePercent)),
+		AllowedNow: spec.Policy != v1alpha1.DefragmentWhenFull, MinFreePercent: int64(ptr.Deref(spec.FreePercent, defaultFreePercent)),
 		MinFreeBytes: defaultMinFreeBytes, MaxPauseSeconds: ptr.Deref(spec.MaxPause, metav1.Duration{Duration: defaultMaxPause}).Seconds(),
 	}
 	if spec.MaxPause == nil {
@@ -36,7 +36,7 @@ func desiredDefragmentation(c *v1alpha1.EtcdCluster, now time.Time) state.Defrag
 	if spec.MinFree != nil {
 		d.MinFreeBytes = spec.MinFree.Value()
 	}
-	if spec.Disabled || spec.Schedule == "" {
+	if !d.AllowedNow || spec.Schedule == "" {
 		return d
 	}
 	slots, err := timetable.Parse(spec.Schedule, spec.TimeZone)

@@ -22,7 +22,7 @@ func TestDefragmentationByTheClock(t *testing.T) {
 	}
 	for _, c := range []struct {
 		schedule, clock string
-		disabled, want  bool
+		whenFull, want  bool
 	}{
 		{"", "12:00:00", false, true},
 		{"", "12:00:00", true, false},
@@ -37,9 +37,12 @@ func TestDefragmentationByTheClock(t *testing.T) {
 		{"30 2 * * 0", "04:45:00", false, false},
 	} {
 		cluster := &v1alpha1.EtcdCluster{}
-		cluster.Spec.Maintenance.Defragmentation = v1alpha1.Defragmentation{Schedule: c.schedule, Disabled: c.disabled}
+		cluster.Spec.Maintenance.Defragmentation = v1alpha1.Defragmentation{Schedule: c.schedule}
+		if c.whenFull {
+			cluster.Spec.Maintenance.Defragmentation.Policy = v1alpha1.DefragmentWhenFull
+		}
 		if got := desiredDefragmentation(cluster, parseClock(c.clock)); got.AllowedNow != c.want || got.ScheduleError != "" {
-			t.Errorf("%q at %s, disabled %t: %+v", c.schedule, c.clock, c.disabled, got)
+			t.Errorf("%q at %s, WhenFull %t: %+v", c.schedule, c.clock, c.whenFull, got)
 		}
 	}
 	for schedule, wantError := range map[string]string{"0 5-3 * * *": "beyond end of range", "0 0 30 2 *": "it never matches"} {

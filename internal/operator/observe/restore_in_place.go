@@ -77,7 +77,7 @@ func selectRestore(restores []v1alpha1.EtcdRestore, record *v1alpha1.RestoreReco
 // NewRestoreRequest returns the parts of a request that the EtcdRestore itself determines.
 func NewRestoreRequest(r *v1alpha1.EtcdRestore) *state.RestoreRequest {
 	request := &state.RestoreRequest{
-		Name: r.Name, UID: string(r.UID), ReplacesTimeline: parseClusterID(r.Spec.ReplacesTimeline),
+		Name: r.Name, UID: string(r.UID), ReplacesClusterID: parseClusterID(r.Spec.ReplacesClusterID),
 		FromSurvivor: r.Spec.Source == v1alpha1.RestoreSourceSurvivor, FromPlugin: r.Labels[v1alpha1.LabelCreatedBy] == v1alpha1.CreatedByPlugin,
 		BackupSource: state.BackupSource{OriginUnchecked: r.Spec.Backup != nil && r.Spec.Backup.BackupName == ""}, // until its store is observed
 	}
@@ -112,7 +112,7 @@ func (o *Observer) ObserveRestore(ctx context.Context, c *v1alpha1.EtcdCluster, 
 	if r.Spec.Backup == nil {
 		return out, nil, nil
 	}
-	src, from, err := o.observeBackupSource(ctx, c, backupRequest{c, r, *r.Spec.Backup, "spec.backup", "The restore begins"})
+	src, from, err := o.observeBackupSource(ctx, c, backupRequest{c, r, *r.Spec.Backup, r.Spec.Job, "spec.backup", "The restore begins"})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -18,7 +18,7 @@ import (
 // survivor. Users are advised to create one when a recovery cannot complete.
 func TestBackupAfterSurvivor(t *testing.T) {
 	newRestore := func(name string, age time.Duration, spec v1alpha1.EtcdRestoreSpec) *v1alpha1.EtcdRestore {
-		spec.ClusterName, spec.ReplacesTimeline = "demo", cmp.Or(spec.ReplacesTimeline, "abc")
+		spec.ClusterName, spec.ReplacesClusterID = "demo", cmp.Or(spec.ReplacesClusterID, "abc")
 		return &v1alpha1.EtcdRestore{
 			ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name, UID: types.UID(name), CreationTimestamp: metav1.NewTime(now.Add(-age))},
 			Spec:       spec,
@@ -41,7 +41,7 @@ func TestBackupAfterSurvivor(t *testing.T) {
 	} {
 		o := newTestObserver(nil,
 			newRestore("survivor", time.Hour, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreSourceSurvivor}),
-			newRestore("backup", c.age, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreSourceBackup, DryRun: c.dryRun, ReplacesTimeline: c.timeline}))
+			newRestore("backup", c.age, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreSourceBackup, DryRun: c.dryRun, ReplacesClusterID: c.timeline}))
 		res := &Result{Observation: state.Observation{Record: state.Record{ClusterID: 0xabc}}}
 		must(t, o.observeRestores(t.Context(), newCluster(setFormed, func(e *v1alpha1.EtcdCluster) { e.Status.Record.Restore = c.record }), res))
 		if got := res.Observation.RestoreRequest; got == nil || got.Name != c.want || got.SupersededBy != c.wantSupersededBy {

@@ -48,13 +48,13 @@ var effects = []struct {
 	{patchDemo + `spec.podTemplate.resources.limits.memory="(.+)"`, "etcd memory=$2", findMiB},
 	{patchDemo + `spec.maintenance.compaction.policy="WhenNeeded"`, "cluster compact", nil},
 	{patchDemo + `spec.maintenance.defragmentation.maxPause="(\d+)s"`, "cluster maxPause=$1", nil},
-	{patchDemo + `spec.maintenance.defragmentation.disabled=true`, "cluster defragment=off", nil},
+	{patchDemo + `spec.maintenance.defragmentation.policy="WhenFull"`, "cluster defragment=off", nil},
 	{patchDemo + `spec.maintenance.nodeDrain.policy="Wait"`, "cluster keep", nil},
 	{patchDemo + `spec.quorumLoss.policy="Manual"`, "cluster wanted=false", nil},
 	{patchDemo + `spec.networkPolicy.egress="Restricted"`, "object NetworkPolicy/demo Outdated", nil},
 	{patchDemo + `spec.auth=null`, "auth managed=false pending=false", nil},
 	{patchDemo + `--subresource=status status.clusterID=null`, "forgotten", nil},
-	{`patch etcdrestore.etcd.quorate.dev (\S+) spec.replacesTimeline="c0(\d)"`, "restore replaces=$2", findRestore},
+	{`patch etcdrestore.etcd.quorate.dev (\S+) spec.replacesClusterID="c0(\d)"`, "restore replaces=$2", findRestore},
 	{`patch etcdrestore.etcd.quorate.dev (\S+) spec.lostMembers=\[(.+)\]`, "restore lost=$2", findRestore},
 	{`patch storageclass.storage.k8s.io (\S+) allowVolumeExpansion=true`, "$2", findPVCsOfClass},
 
@@ -79,7 +79,7 @@ var effects = []struct {
 	{`uncordon node-(\d)`, "member demo-$1 node=uncordoned", nil},
 	{`wait ` + demoCluster + ` --timeout=10m --for=jsonpath='\{.status.conditions\[\?\(@.type=="Ready"\)\].reason\}'=(\w+)`, "", awaitReason},
 	{`echo '\{"apiVersion":"etcd.quorate.dev/v1alpha1","kind":"EtcdRestore","metadata":\{"generateName":"[a-z-]+"\},"spec":\{"clusterName":"demo",` +
-		`("replacesTimeline":"c0(\d)","source":"Backup","backup":\{"claimName":"\S+)","file":"data/member/snap/db"\}\}\}' \| create -f -`,
+		`("replacesClusterID":"c0(\d)","source":"Backup","backup":\{"claimName":"\S+)","file":"data/member/snap/db"\}\}\}' \| create -f -`,
 		"restore name=back replaces=$2", findReadableDatabase},
 
 	{`quorate wake demo`, "cluster hibernated=false", nil},

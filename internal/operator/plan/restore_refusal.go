@@ -14,19 +14,19 @@ import (
 // RestoreRefusal returns the status of an EtcdRestore that state.Observation.JudgeRestore does not allow, and otherwise nil.
 func RestoreRefusal(o *state.Observation, request *state.RestoreRequest) *decision.RestoreStatus {
 	remove := advice.DeleteRestore.With("restore", request.Name).Proven()
-	reapply := advice.ApplyRestoreAgain.With("timeline", o.TimelineToReplace()).Proven()
+	reapply := advice.ApplyRestoreAgain.With("id", o.TimelineToReplace()).Proven()
 	switch o.JudgeRestore(request) {
 	case state.RestoreUndecided:
 		if o.TimelineToReplace() == 0 {
 			return &decision.RestoreStatus{Reason: reason.Forming, Message: lifecycle.AwaitFirstTimeline().Message}
 		}
 		return &decision.RestoreStatus{Reason: reason.Forming, Message: message.Newf(
-			"The cluster has not formed, and no volume is known to have timeline %s. If those volumes are lost, this EtcdRestore never runs",
-			request.ReplacesTimeline).Advise(reapply)}
-	case state.RestoreWithoutTimeline:
-		return &decision.RestoreStatus{Blocked: true, Reason: reason.TimelineRequired, Message: message.New(
-			"This EtcdRestore does not name the timeline that it replaces, so nothing was changed",
-			advice.NameTimeline.With("restore", request.Name, "timeline", o.TimelineToReplace()).Proven())}
+			"The cluster has not formed, and no volume is known to have the cluster ID %s. If those volumes are lost, this EtcdRestore never runs",
+			request.ReplacesClusterID).Advise(reapply)}
+	case state.RestoreWithoutClusterID:
+		return &decision.RestoreStatus{Blocked: true, Reason: reason.ClusterIDRequired, Message: message.New(
+			"This EtcdRestore does not name the ID of the cluster whose data it replaces, so nothing was changed",
+			advice.NameClusterID.With("restore", request.Name, "id", o.TimelineToReplace()).Proven())}
 	case state.RestoreOfOtherTimeline:
 		return otherTimelineStatus(o, request, remove, reapply)
 	case state.RestoreUnneeded:
@@ -41,19 +41,19 @@ func RestoreRefusal(o *state.Observation, request *state.RestoreRequest) *decisi
 // former is not complete, because it may name another backup than the original.
 func otherTimelineStatus(o *state.Observation, request *state.RestoreRequest, next ...advice.Advice) *decision.RestoreStatus {
 	current := o.KnownTimeline()
-	status := &decision.RestoreStatus{Blocked: true, Failed: true, Reason: reason.TimelineMismatch}
-	cause := fmt.Sprintf("spec.replacesTimeline is %s, but the cluster is on timeline %s.", request.ReplacesTimeline, o.Record.ClusterID)
+	status := &decision.RestoreStatus{Blocked: true, Failed: true, Reason: reason.ClusterIDMismatch}
+	cause := fmt.Sprintf("spec.replacesClusterID is %s, but the cluster has the ID %s.", request.ReplacesClusterID, o.Record.ClusterID)
 	switch {
 	case current == nil:
 		status.Failed = o.HasQuorum() // Members that are starting may still report that this restore made their timeline.
 	case current.Request.UID == request.UID:
 		return new(RestoreComplete(request.BackupSource.OriginUnchecked)) // The EtcdCluster has lost its record of the restore.
-	case !current.Supersedes(request.ReplacesTimeline):
+	case !current.Supersedes(request.ReplacesClusterID):
 	case current.Request.Kind == "EtcdRestore" && current.Request.Name == request.Name:
 		status.Reason = reason.AlreadyRestored
-		cause = fmt.Sprintf("An EtcdRestore of this name has already replaced timeline %s with %s.", request.ReplacesTimeline, current.ID)
+		cause = fmt.Sprintf("An EtcdRestore of this name has already changed the cluster ID from %s to %s.", request.ReplacesClusterID, current.ID)
 	default:
-		cause = fmt.Sprintf("An earlier restore has already replaced timeline %s. The cluster is on timeline %s.", request.ReplacesTimeline, current.ID)
+		cause = fmt.Sprintf("An earlier restore has already replaced the cluster ID %s. The cluster now has the ID %s.", request.ReplacesClusterID, current.ID)
 	}
 	status.Message = message.New(cause, next...).Note("This EtcdRestore changes nothing and will not run")
 	return status

@@ -41,14 +41,14 @@ func RestoreStatusOf(desired state.Desired, observation state.Observation, d dec
 }
 
 // DryRun describes the steps that observation.RestoreRequest would take, and the data that would be lost. The request
-// must not be nil, and need not name a timeline.
+// must not be nil, and need not name a cluster ID.
 func DryRun(desired state.Desired, observation state.Observation) decision.RestoreStatus {
 	c := state.NewCluster(desired, observation)
 	request, current := c.RestoreRequest, c.TimelineToReplace()
-	if request.ReplacesTimeline != 0 && current != 0 && request.ReplacesTimeline != current {
+	if request.ReplacesClusterID != 0 && current != 0 && request.ReplacesClusterID != current {
 		return decision.RestoreStatus{Reason: reason.DryRunBlocked, Message: message.Newf(
-			"It would do nothing: spec.replacesTimeline is %s, but the cluster is on timeline %s. That field is immutable, and a dry run does not need it",
-			request.ReplacesTimeline, current)}
+			"It would do nothing: spec.replacesClusterID is %s, but the cluster has the ID %s. That field is immutable, and a dry run does not need it",
+			request.ReplacesClusterID, current)}
 	}
 	describe := lifecycle.BackupDryRun
 	if request.FromSurvivor {
@@ -56,8 +56,8 @@ func DryRun(desired state.Desired, observation state.Observation) decision.Resto
 	}
 	status := describe(c, request)
 	status.PreviewedTimeline = current
-	if status.Reason == reason.DryRun && request.ReplacesTimeline == 0 && !request.FromPlugin {
-		status.Message = status.Message.Note(fmt.Sprintf("A real restore needs replacesTimeline: %q in its spec", current.String()))
+	if status.Reason == reason.DryRun && request.ReplacesClusterID == 0 && !request.FromPlugin {
+		status.Message = status.Message.Note(fmt.Sprintf("A real restore needs replacesClusterID: %q in its spec", current.String()))
 	}
 	return status
 }

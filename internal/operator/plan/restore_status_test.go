@@ -32,10 +32,10 @@ func TestRestoreWithoutRecord(t *testing.T) {
 		reason  reason.Reason
 		message string
 	}{
-		{state.RestoreRequest{Name: "back", UID: "original", ReplacesTimeline: 2}, reason.Complete, "serves the restored data"},
-		{state.RestoreRequest{Name: "back", UID: "copy", ReplacesTimeline: 2}, reason.AlreadyRestored, "replaced timeline 2 with 3"},
-		{state.RestoreRequest{Name: "older", UID: "copy", ReplacesTimeline: 1}, reason.TimelineMismatch, "already replaced timeline 1"},
-		{state.RestoreRequest{Name: "back", UID: "copy", ReplacesTimeline: 9}, reason.TimelineMismatch, "is 9, but the cluster is on timeline 3"},
+		{state.RestoreRequest{Name: "back", UID: "original", ReplacesClusterID: 2}, reason.Complete, "serves the restored data"},
+		{state.RestoreRequest{Name: "back", UID: "copy", ReplacesClusterID: 2}, reason.AlreadyRestored, "cluster ID from 2 to 3"},
+		{state.RestoreRequest{Name: "older", UID: "copy", ReplacesClusterID: 1}, reason.ClusterIDMismatch, "already replaced the cluster ID 1"},
+		{state.RestoreRequest{Name: "back", UID: "copy", ReplacesClusterID: 9}, reason.ClusterIDMismatch, "is 9, but the cluster has the ID 3"},
 	} {
 		got := RestoreRefusal(new(observeThirdTimeline()), &c.request)
 		if got == nil || got.Reason != c.reason || got.Failed == got.Complete || !strings.Contains(got.Message.String(), c.message) {

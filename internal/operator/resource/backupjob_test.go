@@ -96,10 +96,10 @@ func TestGoldenRestores(t *testing.T) {
 	backup := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly", UID: "0a1b2c3d-0000-4000-8000-000000000009"}}
 	volumeStore := v1alpha1.EtcdBackupStoreSpec{URL: "volume://backups", Encryption: store.Encryption}
 	backup.Spec.ClusterName, backup.Status.SHA256 = "other", strings.Repeat("5e", 32)
-	fromBackup := resource.RestoreFromBackup(backup, volumeStore, v1alpha1.BackupSelector{})
+	fromBackup := resource.RestoreFromBackup(backup, volumeStore, v1alpha1.BackupSelector{}, nil)
 	file := v1alpha1.BackupSelector{File: "by-hand/snapshot.db", AllowUnprotected: true}
 	checkGolden(t, "restore-newest", []client.Object{
-		resource.SendJob(in.Cluster, in.Cluster, resource.RestoreFromStore(in.Cluster, store, *in.Cluster.Spec.Bootstrap.Restore), volumes, images),
+		resource.SendJob(in.Cluster, in.Cluster, resource.RestoreFromStore(in.Cluster, store, *in.Cluster.Spec.Bootstrap.Restore, nil), volumes, images),
 		resource.NetworkPolicy(in),
 	})
 	checkGolden(t, "restore-backup", []client.Object{resource.SendJob(in.Cluster, in.Cluster, fromBackup, volumes, images)})
@@ -108,8 +108,10 @@ func TestGoldenRestores(t *testing.T) {
 	checkGolden(t, "restore-in-place", []client.Object{
 		resource.VerificationJob(restore, fromBackup, images), resource.SendJob(in.Cluster, restore, fromBackup, volumes, images),
 	})
-	checkGolden(t, "restore-file", []client.Object{resource.SendJob(in.Cluster, in.Cluster, resource.RestoreFromStore(in.Cluster, store, file), volumes, images)})
+	fromFile := resource.RestoreFromStore(in.Cluster, store, file, nil)
+	checkGolden(t, "restore-file", []client.Object{resource.SendJob(in.Cluster, in.Cluster, fromFile, volumes, images)})
 	in.Cluster.Spec.Bootstrap = &v1alpha1.Bootstrap{From: &v1alpha1.BootstrapSource{SecretName: "old-etcd"}}
+	in.Cluster.Spec.Bootstrap.Job = &v1alpha1.JobTemplate{PriorityClassName: "moves"}
 	checkGolden(t, "move", []client.Object{resource.MoveJob(in.Cluster, volumes, images), resource.NetworkPolicy(in)})
 }
 

@@ -79,19 +79,19 @@ func DrillCluster(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, 
 	if override.StorageClassName != nil {
 		c.Spec.Storage.StorageClassName = new(*override.StorageClassName)
 	}
-	c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: drillBackupSelector(s, source, backup), Copy: true}
+	c.Spec.Bootstrap = drillBootstrap(s, source, backup)
 	return c
 }
 
-// drillBackupSelector returns the bootstrap of the source cluster if that continues from the schedule's store, so that the drill
+// drillBootstrap returns the bootstrap of the source cluster if that continues from the schedule's store, so that the drill
 // rehearses the real recovery. Otherwise it names the EtcdBackup, whose checksum protects it even if it is older than the store's keys.
-func drillBackupSelector(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, backup string) *v1alpha1.BackupSelector {
+func drillBootstrap(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, backup string) *v1alpha1.Bootstrap {
 	if !ChecksRecovery(s, source) {
-		return &v1alpha1.BackupSelector{BackupName: backup, AllowUnprotected: true}
+		return &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{BackupName: backup, AllowUnprotected: true}, Copy: true}
 	}
 	restore := source.Spec.Bootstrap.Restore.DeepCopy()
 	restore.StoreName, restore.ClusterName = storeref.OfRecovery(source), cmp.Or(restore.ClusterName, source.Name)
-	return restore
+	return &v1alpha1.Bootstrap{Restore: restore, Job: source.Spec.Bootstrap.Job.DeepCopy(), Copy: true}
 }
 
 // ChecksRecovery reports whether the cluster would select a backup in the schedule's store after a disaster. c may be nil.

@@ -22,6 +22,16 @@ func TestDrillDuringUpgrade(t *testing.T) {
 	}
 }
 
+// TestDrillUsesBootstrapJob verifies that a drill which rehearses the cluster's recovery also tries the settings of its Job.
+func TestDrillUsesBootstrapJob(t *testing.T) {
+	source, job := defaultInputs().Cluster, &v1alpha1.JobTemplate{PriorityClassName: "restores"}
+	source.Spec.StoreName, source.Spec.Bootstrap = "main", &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{}, Job: job}
+	s := &v1alpha1.EtcdBackupSchedule{Spec: v1alpha1.EtcdBackupScheduleSpec{Drill: &v1alpha1.BackupDrill{}}}
+	if got := resource.DrillCluster(s, source, "drill", "backup", "system/a").Spec.Bootstrap.Job; !reflect.DeepEqual(got, job) {
+		t.Errorf("the drill has spec.bootstrap.job %+v, want %+v", got, job)
+	}
+}
+
 // TestDrillServesNoPlaintext verifies that a drill does not expose its copy of the data, whatever its source allows.
 func TestDrillServesNoPlaintext(t *testing.T) {
 	s := &v1alpha1.EtcdBackupSchedule{Spec: v1alpha1.EtcdBackupScheduleSpec{Drill: &v1alpha1.BackupDrill{}}}

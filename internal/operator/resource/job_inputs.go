@@ -37,11 +37,11 @@ func JobDefaults(c *v1alpha1.EtcdCluster, backups ...*v1alpha1.EtcdBackup) v1alp
 			newest = b.Status
 		}
 	}
-	return ptr.Deref(newest.JobDefaults, v1alpha1.PodTemplate{})
+	return ptr.Deref(newest.Record.JobDefaults, v1alpha1.PodTemplate{})
 }
 
-// JobDefaultsToRecord returns the value for status.jobDefaults of a backup. It omits environment variables, which may
-// hold secrets.
+// JobDefaultsToRecord returns the value for status.record.jobDefaults of a backup. It omits environment variables, which
+// may hold secrets.
 func JobDefaultsToRecord(c *v1alpha1.EtcdCluster) *v1alpha1.PodTemplate {
 	t := JobDefaults(c)
 	t.Env = nil

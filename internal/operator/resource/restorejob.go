@@ -93,18 +93,18 @@ type RestoreFrom struct {
 	OriginUnchecked bool
 }
 
-// RestoreFromBackup resolves a BackupSelector that names the EtcdBackup b.
-func RestoreFromBackup(b *v1alpha1.EtcdBackup, store v1alpha1.EtcdBackupStoreSpec, s v1alpha1.BackupSelector) RestoreFrom {
+// RestoreFromBackup resolves a BackupSelector that names the EtcdBackup b. job, unless it is nil, replaces the settings of b.
+func RestoreFromBackup(b *v1alpha1.EtcdBackup, store v1alpha1.EtcdBackupStoreSpec, s v1alpha1.BackupSelector, job *v1alpha1.JobTemplate) RestoreFrom {
 	return RestoreFrom{
 		Selection: backupformat.Selection{Name: BackupName(b), SHA256: b.Status.SHA256, AllowUnprotected: s.AllowUnprotected},
-		Store:     store, Job: ptr.Deref(s.Job, b.Spec.Job), Version: b.Status.EtcdVersion, BackupRevision: b.Status.Revision,
+		Store:     store, Job: ptr.Deref(job, b.Spec.Job), Version: b.Status.EtcdVersion, BackupRevision: b.Status.Revision,
 	}
 }
 
-// RestoreFromStore resolves a BackupSelector that names no EtcdBackup, with defaults from the cluster.
-func RestoreFromStore(c *v1alpha1.EtcdCluster, store v1alpha1.EtcdBackupStoreSpec, s v1alpha1.BackupSelector) RestoreFrom {
+// RestoreFromStore resolves a BackupSelector that names no EtcdBackup, with defaults from the cluster. job may be nil.
+func RestoreFromStore(c *v1alpha1.EtcdCluster, store v1alpha1.EtcdBackupStoreSpec, s v1alpha1.BackupSelector, job *v1alpha1.JobTemplate) RestoreFrom {
 	return RestoreFrom{
-		Selection: backuppod.Select(c, s), Store: store, Job: ptr.Deref(s.Job, v1alpha1.JobTemplate{}),
+		Selection: backuppod.Select(c, s), Store: store, Job: ptr.Deref(job, v1alpha1.JobTemplate{}),
 		OriginUnchecked: s.AllowUnprotected || !store.RequiresSignature(),
 	}
 }
@@ -175,7 +175,7 @@ func SendJob(c *v1alpha1.EtcdCluster, owner Object, from RestoreFrom, volumeIDs 
 func MoveJob(c *v1alpha1.EtcdCluster, volumeIDs map[etcd.MemberName]string, in JobInputs) *batchv1.Job {
 	r, from := newSendRequest(c, volumeIDs), MoveSource(c)
 	r.Source.SecretName, r.Send.Fence = from.SecretName, etcd.FenceOf(string(c.UID))
-	return in.newSendJob(c, c, v1alpha1.KindEtcdCluster, ptr.Deref(from.Job, v1alpha1.JobTemplate{}), r)
+	return in.newSendJob(c, c, v1alpha1.KindEtcdCluster, ptr.Deref(c.Spec.Bootstrap.Job, v1alpha1.JobTemplate{}), r)
 }
 
 func newSendRequest(c *v1alpha1.EtcdCluster, volumeIDs map[etcd.MemberName]string) backupformat.Request {

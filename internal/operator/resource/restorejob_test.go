@@ -23,10 +23,10 @@ func TestRestoreFromAPrivateRegistry(t *testing.T) {
 		name, want string
 		from       RestoreFrom
 	}{
-		{"by name", "backup", RestoreFromBackup(b, store, v1alpha1.BackupSelector{})},
-		{"by name, with job", "own", RestoreFromBackup(b, store, v1alpha1.BackupSelector{Job: jobOverride})},
-		{"from a store", "members", RestoreFromStore(c, store, v1alpha1.BackupSelector{})},
-		{"from a store, with job", "own", RestoreFromStore(c, store, v1alpha1.BackupSelector{Job: jobOverride})},
+		{"by name", "backup", RestoreFromBackup(b, store, v1alpha1.BackupSelector{}, nil)},
+		{"by name, with job", "own", RestoreFromBackup(b, store, v1alpha1.BackupSelector{}, jobOverride)},
+		{"from a store", "members", RestoreFromStore(c, store, v1alpha1.BackupSelector{}, nil)},
+		{"from a store, with job", "own", RestoreFromStore(c, store, v1alpha1.BackupSelector{}, jobOverride)},
 	} {
 		for _, job := range []*batchv1.Job{VerificationJob(r, test.from, in), SendJob(c, r, test.from, nil, in)} {
 			if got := job.Spec.Template.Spec.ImagePullSecrets; !slices.Equal(got, secrets(test.want)) {
@@ -38,7 +38,7 @@ func TestRestoreFromAPrivateRegistry(t *testing.T) {
 
 // TestVerificationStartsWithoutCertificate verifies that the pod does not wait for a certificate that is issued only after its result.
 func TestVerificationStartsWithoutCertificate(t *testing.T) {
-	from := RestoreFromStore(&v1alpha1.EtcdCluster{}, v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket"}, v1alpha1.BackupSelector{})
+	from := RestoreFromStore(&v1alpha1.EtcdCluster{}, v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket"}, v1alpha1.BackupSelector{}, nil)
 	pod := VerificationJob(&v1alpha1.EtcdRestore{}, from, JobInputs{}).Spec.Template.Spec
 	for _, v := range pod.Volumes {
 		if s := v.Secret; s != nil && (s.Optional == nil || !*s.Optional) {
@@ -58,7 +58,7 @@ func TestVerificationJobHasNoTTL(t *testing.T) {
 // TestJobArgumentsAreNotExpanded verifies that a $ in an argument is escaped for the kubelet, as a second defense
 // after the CRDs' validation patterns.
 func TestJobArgumentsAreNotExpanded(t *testing.T) {
-	from := RestoreFromStore(&v1alpha1.EtcdCluster{}, v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket"}, v1alpha1.BackupSelector{File: "$(X)"})
+	from := RestoreFromStore(&v1alpha1.EtcdCluster{}, v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket"}, v1alpha1.BackupSelector{File: "$(X)"}, nil)
 	if args := VerificationJob(&v1alpha1.EtcdRestore{}, from, JobInputs{}).Spec.Template.Spec.Containers[0].Args; !strings.Contains(args[0], `"$$(X)"`) {
 		t.Errorf("the arguments are %q", args)
 	}

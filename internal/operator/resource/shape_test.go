@@ -23,7 +23,7 @@ func buildAllJobs(c *v1alpha1.EtcdCluster, job v1alpha1.JobTemplate) []*batchv1.
 	b, s := &v1alpha1.EtcdBackup{}, &v1alpha1.EtcdBackupSchedule{}
 	b.Spec.Job, in.Store = job, v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket", SecretName: "s3"}
 	s.Spec.Template.BackupTemplate = b.Spec.BackupTemplate
-	from := resource.RestoreFromBackup(b, in.Store, v1alpha1.BackupSelector{})
+	from := resource.RestoreFromBackup(b, in.Store, v1alpha1.BackupSelector{}, nil)
 	return []*batchv1.Job{
 		resource.SaveJob(b, c, in), resource.EraseJob(b, in), resource.StoreCheckJob(s, resource.StoreCheckRequest{}, in),
 		resource.VerificationJob(&v1alpha1.EtcdRestore{}, from, in), resource.SendJob(c, c, from, nil, in),

@@ -22,6 +22,6 @@ func SurvivorRestore(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdRestore {
 	r.Labels = Selector(c.Name)
 	podsettings.AddMetadata(r, c.Spec.CommonMetadata)
 	r.OwnerReferences = OwnerRefs(c)
-	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: c.Name, ReplacesTimeline: c.Status.ClusterID, Source: v1alpha1.RestoreSourceSurvivor}
+	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: c.Name, ReplacesClusterID: c.Status.ClusterID, Source: v1alpha1.RestoreSourceSurvivor}
 	return r
 }

@@ -98,8 +98,8 @@ func TestRestoreHealthInTools(t *testing.T) {
 		first, later toolHealth
 	}{
 		{plan.RestoreComplete(false), healthy, healthy},
-		{decision.RestoreStatus{Reason: reason.TimelineRequired, Blocked: true}, degraded, degraded},
-		{decision.RestoreStatus{Reason: reason.TimelineMismatch, Blocked: true, Failed: true}, degraded, degraded},
+		{decision.RestoreStatus{Reason: reason.ClusterIDRequired, Blocked: true}, degraded, degraded},
+		{decision.RestoreStatus{Reason: reason.ClusterIDMismatch, Blocked: true, Failed: true}, degraded, degraded},
 		{decision.RestoreStatus{Reason: reason.VerifyingBackup}, progressing, progressing},
 		{decision.RestoreStatus{Reason: reason.SecretInvalid, Blocked: true}, degraded, degraded},
 		{decision.RestoreStatus{Reason: reason.ClusterNotFound}, progressing, degraded},

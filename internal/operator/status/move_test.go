@@ -55,6 +55,9 @@ func describeMove(s v1alpha1.EtcdClusterStatus) (text string) {
 	if m := s.Move; m != nil {
 		text = fmt.Sprintf("%s size=%d revision=%d ", m.Phase, m.SizeBytes, m.Revision)
 	}
+	if (s.Move != nil) != (s.Record.Move.Fence != "") {
+		text += fmt.Sprintf("record=%+v ", s.Record.Move)
+	}
 	if s.Record.Fence != "" {
 		text += "fenced"
 	}

@@ -52,8 +52,8 @@ func ForCluster(v View, previous []metav1.Condition, now metav1.Time) v1alpha1.E
 		AvailableVersion:    v.Desired.NewerPatch(),
 		PlaintextClients:    mergePlaintextClients(&v.Observation),
 		CompletedCARotation: v.Observation.Record.CompletedRotation,
-		Move:                buildMoveStatus(v.cluster()),
 	}
+	s.Move, s.Record.Move = buildMoveStatus(v.cluster())
 	if fence := v.cluster().Fence(); fence != 0 {
 		s.Record.Fence = fence.String()
 	}

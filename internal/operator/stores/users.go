@@ -94,7 +94,7 @@ func listLastingUsers(ctx context.Context, cache client.Reader, store client.Obj
 	for _, c := range clusters {
 		user := candidate{kind: v1alpha1.KindEtcdCluster, name: c.Name, cluster: c.Name}
 		if storeref.OfBootstrap(&c) == store.Name {
-			user.job = ptr.Deref(c.Spec.Bootstrap.Restore.Job, user.job)
+			user.job = ptr.Deref(c.Spec.Bootstrap.Job, user.job)
 		}
 		found = append(found, user)
 	}
@@ -111,7 +111,7 @@ func listOneTimeUsers(ctx context.Context, cache client.Reader, store client.Obj
 	})
 	for _, r := range restores.Items {
 		if !r.IsFinished() {
-			found = append(found, candidate{v1alpha1.KindEtcdRestore, r.Name, r.Spec.ClusterName, ptr.Deref(r.Spec.Backup.Job, v1alpha1.JobTemplate{})})
+			found = append(found, candidate{v1alpha1.KindEtcdRestore, r.Name, r.Spec.ClusterName, ptr.Deref(r.Spec.Job, v1alpha1.JobTemplate{})})
 		}
 	}
 	for _, b := range backups.Items {

@@ -33,7 +33,7 @@ const BackupImage = "mirror.example/backup:1"
 // NewStore returns a store without keys at s3://NAME.
 func NewStore(name string) *v1alpha1.EtcdBackupStore {
 	s := &v1alpha1.EtcdBackupStore{}
-	s.Name, s.Spec.URL, s.Status.Jobs.Image = name, "s3://"+name, BackupImage
+	s.Name, s.Spec.URL, s.Status.Record.Jobs.Image = name, "s3://"+name, BackupImage
 	return s
 }
 

@@ -121,10 +121,16 @@ func (s *Selected) BackupSelector() *v1alpha1.BackupSelector {
 		source.At, source.Exclude = s.moment.formatAt(), s.selection.Exclude
 	}
 	source.ClusterNamespace, source.ClusterName, _ = strings.Cut(path.Dir(s.Name), "/")
-	if !equality.Semantic.DeepEqual(s.Settings.Job, v1alpha1.JobTemplate{}) {
-		source.Job = &s.Settings.Job
-	}
 	return source
+}
+
+// JobTemplate returns the settings of a Job that restores this state. It returns nil if there are none, or if the
+// operator takes them from the EtcdBackup.
+func (s *Selected) JobTemplate() *v1alpha1.JobTemplate {
+	if s.Object != nil || equality.Semantic.DeepEqual(s.Settings.Job, v1alpha1.JobTemplate{}) {
+		return nil
+	}
+	return &s.Settings.Job
 }
 
 // NameEndByTime makes BackupSelector name the archive's end by its time, because its revision omits later changes of users and roles.

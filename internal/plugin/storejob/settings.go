@@ -34,13 +34,13 @@ func (inv *Inventory) Settings(source string, store *v1alpha1.EtcdBackupStore) S
 	source = inv.chooseModel(source, store)
 	s, c := Settings{Store: store}, inv.Cluster(source)
 	if b := inv.LastBackup(source); b != nil {
-		s.Job, s.Defaults = b.Spec.Job, ptr.Deref(b.Status.JobDefaults, s.Defaults)
+		s.Job, s.Defaults = b.Spec.Job, ptr.Deref(b.Status.Record.JobDefaults, s.Defaults)
 	}
 	if schedule := inv.Schedule(source, store.Name); schedule != nil {
 		s.Job = schedule.Spec.Template.Job
 	}
 	if inv.BootstrapReads(source, store) {
-		s.Job = ptr.Deref(c.Spec.Bootstrap.Restore.Job, s.Job)
+		s.Job = ptr.Deref(c.Spec.Bootstrap.Job, s.Job)
 	}
 	if c != nil {
 		s.Defaults = podsettings.JobDefaults(c.Spec)
@@ -85,7 +85,7 @@ func FindOperatorSettings(ctx context.Context, sess *session.Session, storeName,
 		_ = wait.PollUntilContextTimeout(ctx, session.PollInterval, storeStatusTimeout, true, func(ctx context.Context) (bool, error) {
 			store, err := findStore(ctx, sess, storeName)
 			if store != nil {
-				found = store.Status.Jobs
+				found = store.Status.Record.Jobs
 			}
 			return found.Image != "", err
 		})

@@ -50,7 +50,10 @@ func TestPluginImport(t *testing.T) {
 	var hangs atomic.Bool
 	c.startFakeOperator(func(o *v1alpha1.EtcdCluster) bool {
 		before := o.Status.Move
-		o.Status.Move = playMove(t, o, source, hangs.Load())
+		o.Status.Record.Move = v1alpha1.MoveRecord{}
+		if o.Status.Move = playMove(t, o, source, hangs.Load()); o.Status.Move != nil {
+			o.Status.Record.Move.Fence = etcd.FenceOf(string(o.UID)).String()
+		}
 		if o.Status.Move != nil && o.Status.Move.Phase == v1alpha1.MoveOpen {
 			o.Status.ClusterID = "9b0e8d810384b93e" // An open cluster has formed, even while status.move remains.
 		}
@@ -104,13 +107,13 @@ func playMove(t *testing.T, c *v1alpha1.EtcdCluster, source *clientv3.Client, ha
 	if c.Spec.Bootstrap == nil {
 		return nil
 	}
-	status := &v1alpha1.MoveStatus{Fence: etcd.FenceOf(string(c.UID)).String(), Phase: v1alpha1.MoveRehearsed}
+	status := &v1alpha1.MoveStatus{Phase: v1alpha1.MoveRehearsed}
 	alarms, err := source.AlarmList(t.Context())
 	if err != nil || len(alarms.Alarms) == 0 || hangs {
 		return status
 	}
 	status.Phase, status.Revision = v1alpha1.MoveFenced, alarms.Header.Revision
-	if c.Annotations[v1alpha1.AnnotationSourceStopped] == fmt.Sprintf("%s/%d", status.Fence, status.Revision) {
+	if c.Annotations[v1alpha1.AnnotationSourceStopped] == fmt.Sprintf("%s/%d", etcd.FenceOf(string(c.UID)), status.Revision) {
 		status.Phase = v1alpha1.MoveOpen
 	}
 	return status

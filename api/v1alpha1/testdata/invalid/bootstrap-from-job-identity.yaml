@@ -10,4 +10,4 @@ spec:
   bootstrap:
     from:
       secretName: old-etcd
-      job: {metadata: {labels: {azure.workload.identity/use: "true"}}}
+    job: {metadata: {labels: {azure.workload.identity/use: "true"}}}

@@ -6,4 +6,5 @@ metadata:
 spec:
   clusterName: demo
   source: Backup
-  backup: {backupName: a, job: {metadata: {labels: {aadpodidbinding: admin}}}}
+  backup: {backupName: a}
+  job: {metadata: {labels: {aadpodidbinding: admin}}}

@@ -9,7 +9,7 @@ spec:
   maintenance:
     compaction: {policy: Never}
     defragmentation:
-      disabled: false
+      policy: WhenNeeded
       freePercent: 30
       minFree: 256Mi
       schedule: 0,30 1-4/2 * * 0-6

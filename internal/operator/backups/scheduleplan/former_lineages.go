@@ -32,7 +32,7 @@ func (h Health) withFormerLineages(sources []Source) Health {
 		}
 	}
 	// A patch replaces the whole list.
-	accept := advice.AcknowledgeLineages.With("schedule", s.Name, "ids", strings.Join(slices.Concat(s.Acknowledged, ids), ", "))
+	accept := advice.AcknowledgeFormerBackups.With("schedule", s.Name, "ids", strings.Join(slices.Concat(s.Acknowledged, ids), ", "))
 	if first.Descendant {
 		if s.ChecksRecovery {
 			accept = advice.ExcludeDescendant.With("ids", strings.Join(slices.Concat(s.Excluded, ids), ", "))

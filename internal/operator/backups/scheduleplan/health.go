@@ -89,7 +89,7 @@ type Source struct {
 	DrillFailure message.Message
 	// FormerLineages are the unacknowledged lineages in the store that the cluster does not continue, newest first.
 	FormerLineages []Lineage
-	// Acknowledged is spec.acknowledgedLineages, and Excluded is spec.bootstrap.restore.exclude of the cluster.
+	// Acknowledged is spec.acknowledgedClusterIDs, and Excluded is spec.bootstrap.restore.exclude of the cluster.
 	Acknowledged, Excluded []string
 	// Store is the URL of the schedule's EtcdBackupStore, and StoreName its name. Both are empty if there is none.
 	Store, StoreName string

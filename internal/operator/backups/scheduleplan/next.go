@@ -193,7 +193,7 @@ func (o Observation) excludeExempt(d *Decision) []Backup {
 	total, canAdopt := len(backups), slices.ContainsFunc(backups, func(b Backup) bool { return b.isExempt() && !b.OtherLineage })
 	backups = slices.DeleteFunc(backups, Backup.isExempt)
 	if n := total - len(backups); n > 0 {
-		d.Message = d.Message.Note(fmt.Sprintf("Retention skips backups that are inherited or of another lineage (%d)", n)).
+		d.Message = d.Message.Note(fmt.Sprintf("Retention skips backups that are inherited or of another cluster (%d)", n)).
 			Advise(advice.AdoptBackups.Proven().If(canAdopt))
 	}
 	return backups

@@ -14,8 +14,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// TestRestoreReplacesTimelines verifies the origin of an in-place restore, with the status and after its loss.
-func TestRestoreReplacesTimelines(t *testing.T) {
+// TestRestoreReplacesClusterIDs verifies the origin of an in-place restore, with the status and after its loss.
+func TestRestoreReplacesClusterIDs(t *testing.T) {
 	backup := &timeline.Record{ID: 9}
 	for _, c := range []struct {
 		recorded timeline.Record

@@ -46,7 +46,7 @@ func runMoveJob(c *state.Cluster, job *state.BackupSource, candidates []state.Me
 			Advise(advice.RetryRestoreJob.With("job", job.Job))
 	case job.PodProblem != "":
 		return decision.Blocked(reason.MoveFailed, "The pod that copies the old etcd does not run: "+message.Clause(job.PodProblem), job.Advice...).
-			Advise(advice.CorrectSpec.With("field", "spec.bootstrap.from.job, if that is the cause"))
+			Advise(advice.CorrectSpec.With("field", "spec.bootstrap.job, if that is the cause"))
 	case phase == state.MoveRehearsed:
 		return decision.Wait(reason.Moving, "The rehearsal has succeeded. The members start once the writes of the old etcd are stopped").Advise(moveAdvice(c)...)
 	case job.State == state.JobRunning, phase == state.MoveCopying:

@@ -85,7 +85,7 @@ func checkNoAbandonedRestore(c *state.Cluster) *decision.Decision {
 		format = "The volumes with this cluster's latest data are gone. Those from before its last restore are still there, with the older data of cluster %s"
 	}
 	return decision.Blocked(reason.VolumesSuperseded, fmt.Sprintf(format, oldPVCs[0].ClusterID),
-		advice.ApplyRestoreAgain.With("timeline", c.TimelineToReplace()).Proven(),
+		advice.ApplyRestoreAgain.With("id", c.TimelineToReplace()).Proven(),
 		advice.ReturnToOldVolumes.With("pvcs", list.Join(epochPVCNames(c.SupersededPVCs()))).Proven())
 }
 

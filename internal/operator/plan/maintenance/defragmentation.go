@@ -112,7 +112,7 @@ func CheckLastDefragmentations(c *state.Cluster) *decision.Decision {
 				"Defragmenting %s took %.0f s, longer than spec.maintenance.defragmentation.maxPause (%.0f s). No other member is defragmented",
 				voter, last.Seconds, c.Defragmentation.AllowedPauseSeconds(last.Bytes)),
 				advice.RaiseMaxPause.With("pause", fmt.Sprintf("%.0fs", min(2*last.Seconds, state.LargestMaxPauseSeconds))).If(last.Seconds < state.LargestMaxPauseSeconds),
-				advice.DisableDefragmentation)
+				advice.DefragmentOnlyWhenFull)
 		}
 	}
 	return nil

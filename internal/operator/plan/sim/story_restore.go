@@ -15,7 +15,7 @@ import (
 // restoreOverlay holds the details of backups and of the EtcdRestore that a story sets.
 type restoreOverlay struct {
 	request state.RestoreRequest
-	// replaces is spec.replacesTimeline, or nil until the story or the cluster determines it.
+	// replaces is spec.replacesClusterID, or nil until the story or the cluster determines it.
 	replaces *etcd.ClusterID
 	// bootstrapSnapshot is the snapshot that the recorded bootstrap restores.
 	bootstrapSnapshot *memberapi.Restore
@@ -58,7 +58,7 @@ func (s *Story) restoreKeywords() keywords {
 
 		"name":     s.requestRestore,  // creates an EtcdRestore from a backup
 		"survivor": s.requestRecovery, // creates an EtcdRestore from a survivor
-		// spec.replacesTimeline: 1 for c01, or 0 for none. The default is the first timeline that is observed.
+		// spec.replacesClusterID: 1 for c01, or 0 for none. The default is the first timeline that is observed.
 		"replaces": withParsed(func(number uint8) { s.restore.replaces = new(clusterID(number)) }),
 		"sending": func(value string) { // the state of the Job that copies the backup, such as Failed:"why"
 			jobState, failure, _ := strings.Cut(value, ":")
@@ -152,7 +152,7 @@ func (s *Story) overlayRestore(o *state.Observation) {
 			s.restore.replaces = &current
 		}
 		if s.restore.replaces != nil {
-			r.ReplacesTimeline = *s.restore.replaces
+			r.ReplacesClusterID = *s.restore.replaces
 		}
 		overlay.Verification.State = cmp.Or(overlay.Verification.State, r.Verification.State)
 		r.Name, r.Verification, r.QuotaShortage, r.SupersededBy = cmp.Or(overlay.Name, r.Name), overlay.Verification, overlay.QuotaShortage, overlay.SupersededBy

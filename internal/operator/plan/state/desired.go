@@ -95,7 +95,7 @@ func (d Desired) NewerPatch() string {
 
 // Defragmentation is the policy for routine defragmentation.
 type Defragmentation struct {
-	// AllowedNow is false if defragmentation is disabled, or if the current time is outside its schedule.
+	// AllowedNow is false with the policy WhenFull, or if the current time is outside the schedule.
 	AllowedNow bool
 	// ScheduleError explains why the schedule or its time zone is invalid, or is empty. It starts with the name of the field.
 	ScheduleError string

@@ -30,5 +30,5 @@ func (o *Observation) DatabaseRestoreAdvice(m Member) advice.Advice {
 	if m.PVC == nil || m.Agent == nil || m.Agent.Database == nil {
 		return advice.Advice{}
 	}
-	return advice.RestoreFromDatabase.With("pod", m.Name, "revision", m.Agent.Database.Revision, "pvc", m.PVC.Name, "timeline", o.TimelineToReplace())
+	return advice.RestoreFromDatabase.With("pod", m.Name, "revision", m.Agent.Database.Revision, "pvc", m.PVC.Name, "id", o.TimelineToReplace())
 }

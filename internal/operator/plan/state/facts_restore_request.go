@@ -14,8 +14,8 @@ const (
 	RestoreAllowed RestoreVerdict = iota
 	// RestoreUndecided means that the cluster has not formed. Its volumes may still turn out to have the named timeline.
 	RestoreUndecided
-	// RestoreWithoutTimeline means that spec.replacesTimeline is not set.
-	RestoreWithoutTimeline
+	// RestoreWithoutClusterID means that spec.replacesClusterID is not set.
+	RestoreWithoutClusterID
 	// RestoreOfOtherTimeline means that the cluster has formed on another timeline than the named one.
 	RestoreOfOtherTimeline
 	// RestoreUnneeded means that the source is a survivor, and the cluster has a quorum.
@@ -30,11 +30,11 @@ func (o *Observation) JudgeRestore(request *RestoreRequest) RestoreVerdict {
 		return RestoreAllowed
 	case current == 0:
 		return RestoreUndecided
-	case request.ReplacesTimeline == 0:
-		return RestoreWithoutTimeline
-	case request.ReplacesTimeline != current && o.Record.ClusterID == 0:
+	case request.ReplacesClusterID == 0:
+		return RestoreWithoutClusterID
+	case request.ReplacesClusterID != current && o.Record.ClusterID == 0:
 		return RestoreUndecided
-	case request.ReplacesTimeline != current:
+	case request.ReplacesClusterID != current:
 		return RestoreOfOtherTimeline
 	case request.FromSurvivor && o.HasQuorum():
 		return RestoreUnneeded

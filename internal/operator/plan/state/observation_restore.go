@@ -9,8 +9,8 @@ import (
 // RestoreRequest is an EtcdRestore that is pending or in progress.
 type RestoreRequest struct {
 	Name, UID string
-	// ReplacesTimeline is spec.replacesTimeline, or zero.
-	ReplacesTimeline etcd.ClusterID
+	// ReplacesClusterID is spec.replacesClusterID, or zero.
+	ReplacesClusterID etcd.ClusterID
 	// FromSurvivor is true if the data comes from a surviving member, and false if it comes from BackupSource.
 	FromSurvivor bool
 	// FromPlugin is true if `kubectl quorate restore` created the EtcdRestore. That command deletes it, and with it its

@@ -72,7 +72,7 @@ func testRestore(t *testing.T, steady, lost *v1alpha1.EtcdClusterStatus) {
 	}{
 		{"", lost, nil},
 		{"a complete restore", lost, []string{"Complete True Complete"}},
-		{"a failed restore", lost, []string{"Failed True TimelineMismatch"}},
+		{"a failed restore", lost, []string{"Failed True ClusterIDMismatch"}},
 		{"exclude each other", lost, []string{"Stalled True Restoring"}},
 		{"Stalled with its cluster", stalled, nil},
 		{"not Ready while its data is replaced", steady, nil},

@@ -32,6 +32,7 @@ type restoreOptions struct {
 	lostMembers []string
 	// source is the backup that request stands for, and backupSummary describes it in the confirmation.
 	source        *v1alpha1.BackupSelector
+	job           *v1alpha1.JobTemplate
 	backupSummary string
 	// backup is the EtcdBackup that source names, or nil.
 	backup *v1alpha1.EtcdBackup
@@ -167,7 +168,7 @@ func (o *restoreOptions) resolve(ctx context.Context, sess *session.Session, c *
 	if selected.Point != nil && o.request.Moment.IsZero() {
 		selected.NameEndByTime(ctx)
 	}
-	o.backup = selected.Object
+	o.backup, o.job = selected.Object, selected.JobTemplate()
 	o.source, o.backupSummary = selected.BackupSelector(), selected.Describe(time.Now())+adviseOnArchive(o.request, selected)
 	if p := selected.Point; p != nil && p.OtherHistory != "" && o.into != "" { // For a restore in place, the operator says this.
 		o.backupSummary += ". A later backup has another history, as after a volume was reverted. For that, use --backup " + p.OtherHistory
@@ -199,7 +200,7 @@ func restoreIntoNewCluster(
 ) error {
 	target := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: options.into}, Spec: *c.Spec.DeepCopy()}
 	podsettings.AddMetadata(target, c.Spec.CommonMetadata)
-	target.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: options.source, Copy: c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Copy}
+	target.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: options.source, Job: options.job, Copy: c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Copy}
 	target.Spec.Hibernated, target.Spec.Paused = false, false
 	if err := sess.CheckNameAvailable(ctx, target); err != nil {
 		return err

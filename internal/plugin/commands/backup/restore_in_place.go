@@ -32,10 +32,10 @@ func restoreInPlace(
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Labels: session.CreatedByLabels},
 		Spec:       v1alpha1.EtcdRestoreSpec{ClusterName: c.Name, Source: v1alpha1.RestoreSourceSurvivor, LostMembers: options.lostMembers, DryRun: true},
 	}
-	r.Spec.ReplacesTimeline = c.Status.ClusterID // It is not read again: the user confirms the loss of this timeline only.
+	r.Spec.ReplacesClusterID = c.Status.ClusterID // It is not read again: the user confirms the loss of this timeline only.
 	podsettings.AddMetadata(r, c.Spec.CommonMetadata)
 	if !options.survivor {
-		r.Spec.Source, r.Spec.Backup = v1alpha1.RestoreSourceBackup, options.source
+		r.Spec.Source, r.Spec.Backup, r.Spec.Job = v1alpha1.RestoreSourceBackup, options.source, options.job
 	}
 	if err := checkNoEarlierRestore(ctx, sess, r); err != nil {
 		return err

@@ -22,16 +22,16 @@ import (
 // after an interrupted restore, it sets the one that the operator previews.
 func confirmRestore(ctx context.Context, sess *session.Session, r *v1alpha1.EtcdRestore, backupSummary string, options session.ConfirmOptions) (bool, error) {
 	var effect string
-	if !options.Yes || options.DryRun || r.Spec.ReplacesTimeline == "" {
+	if !options.Yes || options.DryRun || r.Spec.ReplacesClusterID == "" {
 		preview := r.DeepCopy()
 		var err error
 		if effect, err = previewRestore(ctx, sess, preview); err != nil {
 			return false, err
 		}
-		r.Spec.ReplacesTimeline = cmp.Or(r.Spec.ReplacesTimeline, preview.Status.FormerClusterID)
+		r.Spec.ReplacesClusterID = cmp.Or(r.Spec.ReplacesClusterID, preview.Status.FormerClusterID)
 	}
 	var description strings.Builder
-	output.PrintParagraph(&description, "Replaces", fmt.Sprintf("timeline %s of %s", r.Spec.ReplacesTimeline, r.Spec.ClusterName))
+	output.PrintParagraph(&description, "Replaces", fmt.Sprintf("timeline %s of %s", r.Spec.ReplacesClusterID, r.Spec.ClusterName))
 	label := "Backup"
 	if namesMoment(r.Spec.Backup) {
 		label = "Restores"

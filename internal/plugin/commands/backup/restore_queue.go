@@ -42,7 +42,7 @@ func runsBefore(other, r *v1alpha1.EtcdRestore) bool {
 	switch {
 	case other.Spec.ClusterName != r.Spec.ClusterName, other.Spec.DryRun, other.IsFinished(), r.UID != "" && other.UID == r.UID:
 		return false
-	case other.Spec.ReplacesTimeline == "", other.Spec.ReplacesTimeline != r.Spec.ReplacesTimeline:
+	case other.Spec.ReplacesClusterID == "", other.Spec.ReplacesClusterID != r.Spec.ReplacesClusterID:
 		return false
 	case other.Spec.Source == v1alpha1.RestoreSourceSurvivor && r.Spec.Source == v1alpha1.RestoreSourceBackup:
 		return false // A restore from a backup supersedes a restore from a survivor.

@@ -29,7 +29,7 @@ import (
 )
 
 func newRestore(name, reason string, complete metav1.ConditionStatus) *v1alpha1.EtcdRestore {
-	r := &v1alpha1.EtcdRestore{Spec: v1alpha1.EtcdRestoreSpec{ClusterName: "demo", ReplacesTimeline: "c01", Source: v1alpha1.RestoreSourceBackup}}
+	r := &v1alpha1.EtcdRestore{Spec: v1alpha1.EtcdRestoreSpec{ClusterName: "demo", ReplacesClusterID: "c01", Source: v1alpha1.RestoreSourceBackup}}
 	r.Name, r.UID = name, types.UID("uid-"+name)
 	r.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionComplete, complete, reason, "A message.")}
 	return r
@@ -148,7 +148,7 @@ func TestRestoreNamesConfirmedTimeline(t *testing.T) {
 		options := restoreOptions{source: fromFirstBackup.source, backupSummary: b.Describe(b.CreatedAt.Add(9 * time.Hour))}
 		plugintest.Must(t, restoreInPlace(t.Context(), sess, c, options, session.ConfirmOptions{}, session.WaitOptions{}))
 		list := &v1alpha1.EtcdRestoreList{}
-		if plugintest.CountObjects(t, sess, list) != 1 || list.Items[0].Spec.ReplacesTimeline != "c01" || list.Items[0].Spec.DryRun {
+		if plugintest.CountObjects(t, sess, list) != 1 || list.Items[0].Spec.ReplacesClusterID != "c01" || list.Items[0].Spec.DryRun {
 			t.Errorf("the EtcdRestores are %+v", list.Items)
 		}
 		const want = `Replaces      timeline c01 of demo
@@ -219,7 +219,7 @@ func TestRunsBefore(t *testing.T) {
 	}
 	for _, replaces := range []string{"", "c00"} {
 		stale := a.DeepCopy()
-		if stale.Spec.ReplacesTimeline = replaces; runsBefore(stale, b) {
+		if stale.Spec.ReplacesClusterID = replaces; runsBefore(stale, b) {
 			t.Errorf("an EtcdRestore of timeline %q blocks the command", replaces)
 		}
 	}
@@ -315,25 +315,29 @@ func TestDryRunOutlastsSlowMember(t *testing.T) {
 	}
 }
 
-// TestRestoreNewestInStore verifies that both kinds of restore name the confirmed backup and its cluster, and that --into declares no copy,
-// which would exempt a successor from the check of its disaster recovery.
+// TestRestoreNewestInStore verifies that both kinds of restore name the confirmed backup and its cluster, with the settings of the Job that
+// found it, and that --into declares no copy, which would exempt a successor from the check of its disaster recovery.
 func TestRestoreNewestInStore(t *testing.T) {
 	const name = "prod/demo/nightly.u1"
 	c, yes := newFormedCluster(), session.ConfirmOptions{Yes: true}
-	sess := plugintest.NewSession(t, nil, c, plugintest.NewStore("main"))
+	schedule := &v1alpha1.EtcdBackupSchedule{Spec: v1alpha1.EtcdBackupScheduleSpec{ClusterName: c.Name, StoreName: "main"}}
+	schedule.Name, schedule.Spec.Template.Job.PriorityClassName = "nightly", "backups"
+	hasJobSettings := func(job *v1alpha1.JobTemplate) bool { return job != nil && job.PriorityClassName == "backups" }
+	sess := plugintest.NewSession(t, nil, c, schedule, plugintest.NewStore("main"))
 	catalogs := plugintest.Catalogs{Entries: map[string][]backupformat.CatalogEntry{"main": {{Name: name, CreatedAt: time.Now()}}}}
 	catalogs.Result.Recovery = &backupformat.Recovery{Backup: name}
 	catalogs.Serve(t, sess)
 	options := restoreOptions{request: storejob.Request{Store: "main"}, into: "copy"}
 	plugintest.Must(t, options.resolve(t.Context(), sess, c))
 	plugintest.Must(t, restoreInPlace(t.Context(), sess, c, options, yes, session.WaitOptions{}))
-	if list := (&v1alpha1.EtcdRestoreList{}); plugintest.CountObjects(t, sess, list) != 1 || backuppod.Select(c, *list.Items[0].Spec.Backup).Name != name {
+	list := &v1alpha1.EtcdRestoreList{}
+	if plugintest.CountObjects(t, sess, list) != 1 || backuppod.Select(c, *list.Items[0].Spec.Backup).Name != name || !hasJobSettings(list.Items[0].Spec.Job) {
 		t.Errorf("the EtcdRestores are %+v", list.Items)
 	}
 	plugintest.Must(t, restoreIntoNewCluster(t.Context(), sess, c, options, yes, session.WaitOptions{}))
 	created, err := sess.GetCluster(t.Context(), []string{"copy"})
 	plugintest.Must(t, err)
-	if backuppod.SelectForBootstrap(created).Name != name || storeref.OfRecovery(created) != "main" {
+	if backuppod.SelectForBootstrap(created).Name != name || storeref.OfRecovery(created) != "main" || !hasJobSettings(created.Spec.Bootstrap.Job) {
 		t.Errorf("the bootstrap is %+v", created.Spec.Bootstrap)
 	}
 	plugintest.RequireOutput(t, sess, "of prod/demo in EtcdBackupStore main")

@@ -101,7 +101,7 @@ func TestPluginJobSettings(t *testing.T) {
 	const manifest = `{kind: EtcdBackupStore, metadata: {name: main}, spec: {url: "s3://main"}, status: {jobs: {image: forged}}}`
 	reported := func(name string) *v1alpha1.EtcdBackupStore {
 		s := plugintest.NewStore(name)
-		s.Status.Jobs = v1alpha1.OperatorJobSettings{Image: "of-" + name, Proxy: map[string]string{"HTTPS_PROXY": "proxy", "NO_PROXY": "local"}}
+		s.Status.Record.Jobs = v1alpha1.OperatorJobSettings{Image: "of-" + name, Proxy: map[string]string{"HTTPS_PROXY": "proxy", "NO_PROXY": "local"}}
 		return s
 	}
 	unseen, ownProxy := reported("main"), plugintest.NewCluster("")
@@ -124,7 +124,7 @@ func TestPluginJobSettings(t *testing.T) {
 			List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
 				err := c.List(ctx, list, options...)
 				stores, ok := list.(*v1alpha1.EtcdBackupStoreList)
-				if ok && len(stores.Items) == 1 && stores.Items[0].Status.Jobs.Image == "" {
+				if ok && len(stores.Items) == 1 && stores.Items[0].Status.Record.Jobs.Image == "" {
 					if reads++; reads > 4 { // The operator is slower than the command.
 						stores.Items[0].Status = reported("main").Status
 					}

@@ -28,7 +28,7 @@ var snapshot = bytes.Repeat([]byte("etcd"), 1<<18)
 // runDownload downloads a backup whose cluster does not exist. The Job sends content, and then reports the reason. Without content, it is killed.
 func runDownload(t *testing.T, path string, content []byte, reason backupformat.Reason) error {
 	b, store := plugintest.NewBackup("main", "prod/gone/first.u1"), plugintest.NewStore("main")
-	b.Status.SHA256, b.Status.JobDefaults = fmt.Sprintf("%x", sha256.Sum256(snapshot)), &v1alpha1.PodTemplate{ServiceAccountName: "backups"}
+	b.Status.SHA256, b.Status.Record.JobDefaults = fmt.Sprintf("%x", sha256.Sum256(snapshot)), &v1alpha1.PodTemplate{ServiceAccountName: "backups"}
 	store.Spec.Encryption = &v1alpha1.BackupEncryption{SecretName: "keys"}
 	sess, catalogs := plugintest.NewSession(t, nil, b, store), &plugintest.Catalogs{}
 	catalogs.Serve(t, sess)

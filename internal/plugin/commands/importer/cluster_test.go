@@ -80,7 +80,7 @@ func TestNewPodsRunWhereOldOnesDo(t *testing.T) {
 	plugintest.Must(t, err)
 	target, err := m.addMove(t.Context(), m.manifest)
 	plugintest.Must(t, err)
-	job := []any{podsettings.JobDefaults(target.Spec), target.Spec.Bootstrap.From.Job}
+	job := []any{podsettings.JobDefaults(target.Spec), target.Spec.Bootstrap.Job}
 	for role, pod := range map[string]any{"Job": job, "member": podsettings.ForMembers(target.Spec)} {
 		text, err := yaml.Marshal(pod)
 		for _, want := range []string{"name: registry", "pool: storage", "key: dedicated", "memory: 3Gi", "team: a", "runAsUser: 7"} {
@@ -104,7 +104,7 @@ func TestAssignedUserStaysWithThePlatform(t *testing.T) {
 func TestCheckQuotas(t *testing.T) {
 	target := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "prod"}, Spec: v1alpha1.EtcdClusterSpec{Replicas: 1}}
 	target.Spec.PodTemplate.Resources.Limits = corev1.ResourceList{"cpu": resource.MustParse("500m")}
-	target.Spec.Bootstrap = &v1alpha1.Bootstrap{From: &v1alpha1.BootstrapSource{Job: &v1alpha1.JobTemplate{Resources: target.Spec.PodTemplate.Resources}}}
+	target.Spec.Bootstrap = &v1alpha1.Bootstrap{Job: &v1alpha1.JobTemplate{Resources: target.Spec.PodTemplate.Resources}}
 	target.Spec.Storage = v1alpha1.Storage{Size: resource.MustParse("8Gi"), StorageClassName: new("fast")}
 	for name, test := range map[corev1.ResourceName]struct{ used, low, enough string }{
 		"limits.cpu":       {"500m", "1", "1500m"},

@@ -329,7 +329,7 @@ func (f *fixture) reconcile() {
 	f.create(pod, service, pvc, &corev1.Secret{ObjectMeta: named("demo-member-tls"), Data: f.newCertificates},
 		&corev1.Secret{ObjectMeta: named("demo-peer-ca")}, &corev1.Secret{ObjectMeta: named("demo-client-ca")})
 	before := target.Status.DeepCopy()
-	if target.Status.Move = f.advanceMove(target); f.onStatus != nil && target.Status.Move != nil {
+	if target.Status.Move, target.Status.Record.Move = f.advanceMove(target); f.onStatus != nil && target.Status.Move != nil {
 		f.onStatus(target)
 	}
 	if fmt.Sprint(before.Move, before.Conditions) != fmt.Sprint(target.Status.Move, target.Status.Conditions) {
@@ -337,26 +337,26 @@ func (f *fixture) reconcile() {
 	}
 }
 
-func (f *fixture) advanceMove(c *v1alpha1.EtcdCluster) *v1alpha1.MoveStatus {
+func (f *fixture) advanceMove(c *v1alpha1.EtcdCluster) (*v1alpha1.MoveStatus, v1alpha1.MoveRecord) {
 	status, fence := c.Status.Move.DeepCopy(), etcd.FenceOf(string(c.UID))
 	switch {
 	case (c.Spec.Bootstrap == nil || c.Spec.Bootstrap.From == nil) && (status == nil || status.Phase == v1alpha1.MoveOpen):
-		return nil
+		return nil, v1alpha1.MoveRecord{}
 	case status != nil && status.Revision > 0:
-		if c.Annotations[v1alpha1.AnnotationSourceStopped] == fmt.Sprintf("%s/%d", cmp.Or(status.Fence, fence.String()), status.Revision) {
+		if c.Annotations[v1alpha1.AnnotationSourceStopped] == fmt.Sprintf("%s/%d", cmp.Or(c.Status.Record.Move.Fence, fence.String()), status.Revision) {
 			status.Phase, f.wasOpened = v1alpha1.MoveOpen, true
 			f.requireSourceStopped(c)
 			c.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, "Ready", "")}
 		}
-		return status
+		return status, c.Status.Record.Move
 	case !f.find(c.Spec.Bootstrap.From.SecretName, &corev1.Secret{}):
 		f.Error("the operator lacks the Secret")
 	case slices.Contains(f.listFences(), fence):
 		got, err := f.etcd.Get(f.Context(), "key")
 		f.must(err)
-		return &v1alpha1.MoveStatus{Fence: fence.String(), Phase: v1alpha1.MoveFenced, Revision: got.Header.Revision}
+		return &v1alpha1.MoveStatus{Phase: v1alpha1.MoveFenced, Revision: got.Header.Revision}, v1alpha1.MoveRecord{Fence: fence.String()}
 	}
-	return &v1alpha1.MoveStatus{Phase: v1alpha1.MoveRehearsed, CopyMillis: 3000}
+	return &v1alpha1.MoveStatus{Phase: v1alpha1.MoveRehearsed}, v1alpha1.MoveRecord{CopyMillis: 3000}
 }
 
 func (f *fixture) requireSourceStopped(target *v1alpha1.EtcdCluster) {

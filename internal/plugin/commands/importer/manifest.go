@@ -136,12 +136,12 @@ func (m *move) addMove(ctx context.Context, c *v1alpha1.EtcdCluster) (*v1alpha1.
 			return nil, err
 		}
 	}
-	from := &v1alpha1.BootstrapSource{SecretName: cmp.Or(m.options.secret, m.secretName()), Job: jobTemplate(c.Spec)}
+	from, job := &v1alpha1.BootstrapSource{SecretName: cmp.Or(m.options.secret, m.secretName())}, jobTemplate(c.Spec)
 	if m.options.into != "" {
-		from.Job.Resources = c.Spec.PodTemplate.Resources // A ResourceQuota may require them.
+		job.Resources = c.Spec.PodTemplate.Resources // A ResourceQuota may require them.
 	}
 	if label := m.options.statefulSet + "-client"; m.options.statefulSet != "" { // The NetworkPolicy of Bitnami's chart may require it.
-		from.Job.Metadata = podsettings.MergeMetadata(from.Job.Metadata, v1alpha1.Metadata{Labels: map[string]string{label: "true"}})
+		job.Metadata = podsettings.MergeMetadata(job.Metadata, v1alpha1.Metadata{Labels: map[string]string{label: "true"}})
 	}
 	if source := m.sourceCluster(); source != nil && source.Status.Timeline != nil {
 		const maxReplaces = 32
@@ -150,7 +150,7 @@ func (m *move) addMove(ctx context.Context, c *v1alpha1.EtcdCluster) (*v1alpha1.
 		ids := slices.Concat([]string{t.ID}, t.Replaced, ancestors)
 		from.Replaces = ids[:min(len(ids), maxReplaces)]
 	}
-	c.Spec.Bootstrap = &v1alpha1.Bootstrap{From: from}
+	c.Spec.Bootstrap = &v1alpha1.Bootstrap{From: from, Job: job}
 	c.Spec.Storage.WhenDeleted = "" // With Delete, canceling would also delete a CA that the user has created.
 	writeAnnotation(c, annotationRecord, r)
 	c.Annotations[v1alpha1.AnnotationMoveCommand] = m.annotatedCommand()
@@ -159,13 +159,10 @@ func (m *move) addMove(ctx context.Context, c *v1alpha1.EtcdCluster) (*v1alpha1.
 
 // jobTemplate returns a copy of the settings that a manifest has for the Job of its bootstrap.
 func jobTemplate(spec v1alpha1.EtcdClusterSpec) *v1alpha1.JobTemplate {
-	var job *v1alpha1.JobTemplate
-	if b := spec.Bootstrap; b != nil && b.From != nil {
-		job = b.From.Job
-	} else if b != nil && b.Restore != nil {
-		job = b.Restore.Job
+	if b := spec.Bootstrap; b != nil && b.Job != nil {
+		return b.Job.DeepCopy()
 	}
-	return cmp.Or(job.DeepCopy(), &v1alpha1.JobTemplate{})
+	return &v1alpha1.JobTemplate{}
 }
 
 // findMismatch returns why a cluster with this spec cannot serve the data of the source, or "".

@@ -43,12 +43,12 @@ func TestMoveStatefulSet(t *testing.T) {
 	f.requireRestored()
 
 	f.must(f.run(importStatefulSet + " --prepare"))
-	f.requireOutput(fmt.Sprintf("Expected pause of writes: %s", estimatePause(v1alpha1.MoveStatus{CopyMillis: 3000})), "APISIX", "To go back: "+undoStatefulSet)
+	f.requireOutput(fmt.Sprintf("Expected pause of writes: %s", estimatePause(0, 3000)), "APISIX", "To go back: "+undoStatefulSet)
 	f.requireWritable(true)
-	secret, from := get[corev1.Secret](f, "demo-import"), get[v1alpha1.EtcdCluster](f, "demo").Spec.Bootstrap.From
+	secret, job := get[corev1.Secret](f, "demo-import"), get[v1alpha1.EtcdCluster](f, "demo").Spec.Bootstrap.Job
 	if !strings.HasSuffix(string(secret.Data["endpoints"]), ",http://old-2.old-headless.prod.svc:2379") || string(secret.Data["username"]) != "root" ||
-		len(secret.OwnerReferences) != 1 || from.Job.Metadata.Labels["old-client"] != "true" {
-		t.Errorf("the Job has the Secret %+v and the settings %+v", secret, from.Job)
+		len(secret.OwnerReferences) != 1 || job.Metadata.Labels["old-client"] != "true" {
+		t.Errorf("the Job has the Secret %+v and the settings %+v", secret, job)
 	}
 	f.stdin = "no\n"
 	plugintest.RequireExitCode(t, f.run("old --into demo"), exit.NotConfirmed, "To continue: kubectl quorate import old --into demo")

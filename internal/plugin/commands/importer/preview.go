@@ -30,9 +30,14 @@ const (
 	minPauseLimit = 2 * time.Minute
 )
 
-func estimatePause(rehearsal v1alpha1.MoveStatus) time.Duration {
+// expectedPause returns the pause of writes that follows from the target's rehearsal.
+func (m *move) expectedPause() time.Duration {
+	return estimatePause(m.status().SizeBytes, m.target.Status.Record.Move.CopyMillis)
+}
+
+func estimatePause(sizeBytes, copyMillis int64) time.Duration {
 	// Where disks or processors slow the copy, they also slow the start.
-	millis := rehearsal.CopyMillis + max(1000*rehearsal.SizeBytes/startBytesPerSecond, rehearsal.CopyMillis/4)
+	millis := copyMillis + max(1000*sizeBytes/startBytesPerSecond, copyMillis/4)
 	return (time.Duration(millis)*time.Millisecond + startTime + switchTime).Round(time.Second)
 }
 

@@ -44,7 +44,7 @@ func estimateUsage(c *v1alpha1.EtcdCluster) admission.Usage {
 	u.AddObjects(1, "count/statefulsets.apps", "count/jobs.batch")
 	u.AddPVCs(replicas, c.Spec.Storage.Size, c.Spec.Storage.StorageClassName)
 	addResources(u, replicas, c.Spec.PodTemplate.Resources)
-	addResources(u, 1, c.Spec.Bootstrap.From.Job.Resources)
+	addResources(u, 1, c.Spec.Bootstrap.Job.Resources)
 	return u
 }
 

@@ -125,7 +125,7 @@ func (m *move) hasUnopenedClaim() bool {
 func (m *move) readRecord(c *v1alpha1.EtcdCluster) record {
 	r := readAnnotation[record](c, annotationRecord)
 	hasFence := func(r record) bool {
-		return r.Fence != 0 && c.Status.Move != nil && c.Status.Move.Fence == r.Fence.String()
+		return r.Fence != 0 && c.Status.Record.Move.Fence == r.Fence.String()
 	}
 	if fromClaim := m.recordFromClaim(); r.Source == "" && !isOpening(c) && hasFence(fromClaim) {
 		r = fromClaim

@@ -68,7 +68,7 @@ func (m *move) rehearseAndAsk(ctx context.Context) (isLast bool, _ error) {
 	if err != nil {
 		return false, err
 	}
-	preview = fmt.Sprintf("\nExpected pause of writes: %s\n%s", estimatePause(m.status()), preview)
+	preview = fmt.Sprintf("\nExpected pause of writes: %s\n%s", m.expectedPause(), preview)
 	if m.options.prepare {
 		m.sess.PrintLinef(m.sess.Out, "%s\n%s is prepared, and %s was not changed.\n%s", preview, m.target.Name, m.old.name, m.adviseNextRun())
 		return true, nil
@@ -93,7 +93,7 @@ func (m *move) fence(ctx context.Context) error {
 			return err
 		}
 	}
-	expected := estimatePause(m.status())
+	expected := m.expectedPause()
 	err := m.updateRecord(ctx, func(r *record) error {
 		if r.isFenced() { // A second fence with this ID could hide writes that were accepted in between.
 			return errContinued

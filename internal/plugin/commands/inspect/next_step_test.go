@@ -163,7 +163,7 @@ func TestQuorumAgreesWithCondition(t *testing.T) {
 // TestPendingRestoreIsShown verifies that a cluster does not look settled while the backup that will replace its data is verified.
 func TestPendingRestoreIsShown(t *testing.T) {
 	for name, spec := range map[string]v1alpha1.EtcdRestoreSpec{
-		"pending": {ReplacesTimeline: "c1"}, "outdated": {ReplacesTimeline: "c0"}, "preview": {ReplacesTimeline: "c1", DryRun: true},
+		"pending": {ReplacesClusterID: "c1"}, "outdated": {ReplacesClusterID: "c0"}, "preview": {ReplacesClusterID: "c1", DryRun: true},
 	} {
 		c := plugintest.NewCluster("")
 		c.Status.ObservedGeneration, c.Status.ClusterID = 1, "c1"

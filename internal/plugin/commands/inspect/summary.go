@@ -60,7 +60,7 @@ type Summary struct {
 	Agents       string `json:"agents,omitempty"`
 	// AvailableVersion is a newer patch that the operator could run.
 	AvailableVersion string `json:"availableVersion,omitempty"`
-	// Timeline is the value for spec.replacesTimeline of an EtcdRestore.
+	// Timeline is the value for spec.replacesClusterID of an EtcdRestore.
 	Timeline string `json:"timeline,omitempty"`
 	// TimelineOrigin says how the timeline began, if it has a parent.
 	TimelineOrigin string `json:"timelineOrigin,omitempty"`
@@ -302,7 +302,7 @@ func findPendingRestore(ctx context.Context, sess *session.Session, c *v1alpha1.
 	_ = sess.List(ctx, list, client.InNamespace(c.Namespace))
 	for _, r := range list.Items {
 		mayRun := r.Spec.ClusterName == c.Name && r.Spec.Source == v1alpha1.RestoreSourceBackup && !r.Spec.DryRun && !r.IsFinished()
-		if mayRun && c.Status.ClusterID != "" && r.Spec.ReplacesTimeline == c.Status.ClusterID && (record == nil || record.UID != string(r.UID)) {
+		if mayRun && c.Status.ClusterID != "" && r.Spec.ReplacesClusterID == c.Status.ClusterID && (record == nil || record.UID != string(r.UID)) {
 			return &r
 		}
 	}

@@ -15,7 +15,7 @@ func NewDefragCommand(sess *session.Session) *cobra.Command {
 		Long: `Defragment all members, or the specified one, and print the sizes of their databases before and after. Quorate takes
 one member at a time out of service, the leader last. A single-member cluster does not answer meanwhile.
 
-This also works if automatic defragmentation is disabled, or outside its schedule. It does not compact the history.`,
+This also works with the defragmentation policy WhenFull, or outside the schedule. It does not compact the history.`,
 		Example: `  kubectl quorate defrag demo
   kubectl quorate defrag demo demo-1`,
 	})

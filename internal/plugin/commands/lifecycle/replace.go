@@ -113,7 +113,7 @@ func checkNoOtherReplacement(c *v1alpha1.EtcdCluster, id string) error {
 		return nil
 	}
 	return exit.Errorf(exit.Stalled, "a replacement of %s (%s) is already pending, and members are replaced one at a time. "+
-		"Nothing was changed. Wait for it to finish, or cancel it with `kubectl annotate etcd %s %s-`",
+		"Nothing was changed. Wait for it to finish, or cancel it with `kubectl annotate etcdcluster.etcd.quorate.dev %s %s-`",
 		c.Status.Members[i].Name, requestedID, c.Name, v1alpha1.AnnotationReplace)
 }
 

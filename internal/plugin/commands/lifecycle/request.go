@@ -38,7 +38,7 @@ func newRequestCommand(sess *session.Session, operation v1alpha1.Operation, cmd 
 // sendRequest sets the annotation, and waits for the operator's answer. A stalled cluster does not end the wait,
 // because the operator decides what can work, and ends every request itself.
 func sendRequest(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, w session.WaitOptions, value string) error {
-	cancel := fmt.Sprintf("kubectl annotate etcd %s %s-", c.Name, v1alpha1.AnnotationRequest)
+	cancel := fmt.Sprintf("kubectl annotate etcdcluster.etcd.quorate.dev %s %s-", c.Name, v1alpha1.AnnotationRequest)
 	if r := c.Status.Request; r != nil && r.Phase == v1alpha1.RequestRunning && r.Value == c.Annotations[v1alpha1.AnnotationRequest] {
 		return exit.Errorf(exit.Stalled, "the request %s is still running. Wait for it, or cancel it with `%s`", r.Value, cancel)
 	}

@@ -1,17 +1,18 @@
-# want: spec.replacesTimeline is immutable
+# want: spec.replacesClusterID is immutable
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdRestore
 metadata:
-  name: etcdrestore-timeline-removed
+  name: etcdrestore-cluster-id-changes
 spec:
   clusterName: demo
   source: Survivor
-  replacesTimeline: "cdf818194e3a8c32"
+  replacesClusterID: "cdf818194e3a8c32"
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdRestore
 metadata:
-  name: etcdrestore-timeline-removed
+  name: etcdrestore-cluster-id-changes
 spec:
   clusterName: demo
   source: Survivor
+  replacesClusterID: "c02"

@@ -1,16 +1,18 @@
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdRestore
 metadata:
-  name: etcdrestore-timeline-added
+  name: etcdrestore-job-changes
 spec:
   clusterName: demo
-  source: Survivor
+  source: Backup
+  backup: {backupName: a}
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdRestore
 metadata:
-  name: etcdrestore-timeline-added
+  name: etcdrestore-job-changes
 spec:
   clusterName: demo
-  source: Survivor
-  replacesTimeline: "cdf818194e3a8c32"
+  source: Backup
+  backup: {backupName: a}
+  job: {priorityClassName: backups}

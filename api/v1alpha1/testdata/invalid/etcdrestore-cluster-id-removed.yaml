@@ -1,18 +1,17 @@
-# want: spec.replacesTimeline is immutable
+# want: spec.replacesClusterID is immutable
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdRestore
 metadata:
-  name: etcdrestore-timeline-changes
+  name: etcdrestore-cluster-id-removed
 spec:
   clusterName: demo
   source: Survivor
-  replacesTimeline: "cdf818194e3a8c32"
+  replacesClusterID: "cdf818194e3a8c32"
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdRestore
 metadata:
-  name: etcdrestore-timeline-changes
+  name: etcdrestore-cluster-id-removed
 spec:
   clusterName: demo
   source: Survivor
-  replacesTimeline: "c02"

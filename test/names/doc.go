@@ -1,0 +1,2 @@
+// Package names has the test that keeps the names which docs/compatibility.md promises. promised.txt lists them.
+package names
