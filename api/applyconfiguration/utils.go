@@ -134,6 +134,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.MemberStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Metadata"):
 		return &apiv1alpha1.MetadataApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("MoveRecord"):
+		return &apiv1alpha1.MoveRecordApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("MoveStatus"):
 		return &apiv1alpha1.MoveStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("NetworkPolicy"):
@@ -180,8 +182,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.SecretReferencesApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Storage"):
 		return &apiv1alpha1.StorageApplyConfiguration{}
-	case v1alpha1.SchemeGroupVersion.WithKind("StoredLineage"):
-		return &apiv1alpha1.StoredLineageApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("StoredCluster"):
+		return &apiv1alpha1.StoredClusterApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("StoreRecord"):
 		return &apiv1alpha1.StoreRecordApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Timeline"):

@@ -234,6 +234,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.BackupRecord
   map:
     fields:
+    - name: jobDefaults
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.PodTemplate
     - name: jobUID
       type:
         scalar: string
@@ -301,9 +304,6 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: file
       type:
         scalar: string
-    - name: job
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.JobTemplate
     - name: revision
       type:
         scalar: numeric
@@ -333,6 +333,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: ifNoBackup
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.NoBackupPolicy
+    - name: job
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.JobTemplate
     - name: restore
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupSelector
@@ -386,9 +389,6 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.BootstrapSource
   map:
     fields:
-    - name: job
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.JobTemplate
     - name: replaces
       type:
         list:
@@ -449,6 +449,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: memberImage
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.MemberImageRecord
+    - name: move
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.MoveRecord
     - name: outvotedMembers
       type:
         list:
@@ -488,9 +491,6 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.Defragmentation
   map:
     fields:
-    - name: disabled
-      type:
-        scalar: boolean
     - name: freePercent
       type:
         scalar: numeric
@@ -500,12 +500,17 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: minFree
       type:
         namedType: io.k8s.apimachinery.pkg.api.resource.Quantity
+    - name: policy
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.DefragmentationPolicy
     - name: schedule
       type:
         scalar: string
     - name: timeZone
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.DefragmentationPolicy
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.Diagnosis
   map:
     fields:
@@ -577,7 +582,7 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdBackupScheduleSpec
   map:
     fields:
-    - name: acknowledgedLineages
+    - name: acknowledgedClusterIDs
       type:
         list:
           elementType:
@@ -685,11 +690,11 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: recovery
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.RecoveryCheck
-    - name: storedLineages
+    - name: storedClusters
       type:
         list:
           elementType:
-            namedType: com.github.quorate.quorate.api.v1alpha1.StoredLineage
+            namedType: com.github.quorate.quorate.api.v1alpha1.StoredCluster
           elementRelationship: atomic
     - name: unreadableBackups
       type:
@@ -770,9 +775,6 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: hashKV
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupHashKV
-    - name: jobDefaults
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.PodTemplate
     - name: location
       type:
         scalar: string
@@ -896,9 +898,6 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - condition
-    - name: jobs
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.OperatorJobSettings
     - name: lastCheckTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -1149,6 +1148,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: dryRun
       type:
         scalar: boolean
+    - name: job
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.JobTemplate
     - name: keepOldFor
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Duration
@@ -1158,7 +1160,7 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: associative
-    - name: replacesTimeline
+    - name: replacesClusterID
       type:
         scalar: string
     - name: source
@@ -1490,7 +1492,7 @@ var schemaYAML = typed.YAMLObject(`types:
             scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.MovePhase
   scalar: string
-- name: com.github.quorate.quorate.api.v1alpha1.MoveStatus
+- name: com.github.quorate.quorate.api.v1alpha1.MoveRecord
   map:
     fields:
     - name: copyMillis
@@ -1499,6 +1501,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: fence
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.MoveStatus
+  map:
+    fields:
     - name: phase
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.MovePhase
@@ -1918,10 +1923,13 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.StoreRecord
   map:
     fields:
+    - name: jobs
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.OperatorJobSettings
     - name: lastCheckInputs
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.InputHashes
-- name: com.github.quorate.quorate.api.v1alpha1.StoredLineage
+- name: com.github.quorate.quorate.api.v1alpha1.StoredCluster
   map:
     fields:
     - name: id

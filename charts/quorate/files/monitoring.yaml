@@ -110,7 +110,7 @@ spec:
     - alert: QuorateClusterNotReady
       annotations:
         description: See its condition Ready with `kubectl -n {{ $labels.namespace
-          }} describe etcd {{ $labels.name }}`.
+          }} describe etcdcluster {{ $labels.name }}`.
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quorateclusternotready
         summary: etcd cluster {{ $labels.namespace }}/{{ $labels.name }} is not ready.
       expr: quorate_cluster_ready == 0 unless quorate_cluster_rollout_queued == 1
@@ -130,7 +130,7 @@ spec:
     - alert: QuorateQuorumLost
       annotations:
         description: It serves nothing until more of its members are back. See `kubectl
-          -n {{ $labels.namespace }} describe etcd {{ $labels.name }}`.
+          -n {{ $labels.namespace }} describe etcdcluster {{ $labels.name }}`.
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratequorumlost
         summary: etcd cluster {{ $labels.namespace }}/{{ $labels.name }} has lost
           its quorum.
@@ -176,8 +176,8 @@ spec:
     - alert: QuorateBackupUnhealthy
       annotations:
         description: Its condition BackupHealthy names the cause and the last verified
-          backup. See `kubectl -n {{ $labels.namespace }} describe etcd {{ $labels.name
-          }}`. For an external etcd, describe its EtcdBackupSchedule.
+          backup. See `kubectl -n {{ $labels.namespace }} describe etcdcluster {{
+          $labels.name }}`. For an external etcd, describe its EtcdBackupSchedule.
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratebackupunhealthy
         summary: The backups of etcd cluster {{ $labels.namespace }}/{{ $labels.name
           }} fail or are overdue.

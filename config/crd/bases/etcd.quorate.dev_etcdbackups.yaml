@@ -1289,966 +1289,6 @@ spec:
                 - hash
                 - revision
                 type: object
-              jobDefaults:
-                description: |-
-                  The pod settings that the backup's Job inherited from the EtcdCluster, without environment
-                  variables. Jobs use them after the EtcdCluster was deleted.
-                properties:
-                  affinity:
-                    description: |-
-                      Node affinity, pod affinity and pod anti-affinity of the members. Default: none; members
-                      are spread by `topologySpreadConstraints`.
-                    properties:
-                      nodeAffinity:
-                        properties:
-                          preferredDuringSchedulingIgnoredDuringExecution:
-                            items:
-                              properties:
-                                preference:
-                                  properties:
-                                    matchExpressions:
-                                      items:
-                                        properties:
-                                          key:
-                                            type: string
-                                          operator:
-                                            type: string
-                                          values:
-                                            items:
-                                              type: string
-                                            type: array
-                                            x-kubernetes-list-type: atomic
-                                        required:
-                                        - key
-                                        - operator
-                                        type: object
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    matchFields:
-                                      items:
-                                        properties:
-                                          key:
-                                            type: string
-                                          operator:
-                                            type: string
-                                          values:
-                                            items:
-                                              type: string
-                                            type: array
-                                            x-kubernetes-list-type: atomic
-                                        required:
-                                        - key
-                                        - operator
-                                        type: object
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                  type: object
-                                  x-kubernetes-map-type: atomic
-                                weight:
-                                  format: int32
-                                  maximum: 2147483647
-                                  minimum: -2147483647
-                                  type: integer
-                                  x-kubernetes-validations:
-                                  - message: must be an integer
-                                    rule: type(self) == int
-                              required:
-                              - preference
-                              - weight
-                              type: object
-                            type: array
-                            x-kubernetes-list-type: atomic
-                          requiredDuringSchedulingIgnoredDuringExecution:
-                            properties:
-                              nodeSelectorTerms:
-                                items:
-                                  properties:
-                                    matchExpressions:
-                                      items:
-                                        properties:
-                                          key:
-                                            type: string
-                                          operator:
-                                            type: string
-                                          values:
-                                            items:
-                                              type: string
-                                            type: array
-                                            x-kubernetes-list-type: atomic
-                                        required:
-                                        - key
-                                        - operator
-                                        type: object
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    matchFields:
-                                      items:
-                                        properties:
-                                          key:
-                                            type: string
-                                          operator:
-                                            type: string
-                                          values:
-                                            items:
-                                              type: string
-                                            type: array
-                                            x-kubernetes-list-type: atomic
-                                        required:
-                                        - key
-                                        - operator
-                                        type: object
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                  type: object
-                                  x-kubernetes-map-type: atomic
-                                type: array
-                                x-kubernetes-list-type: atomic
-                            required:
-                            - nodeSelectorTerms
-                            type: object
-                            x-kubernetes-map-type: atomic
-                        type: object
-                      podAffinity:
-                        properties:
-                          preferredDuringSchedulingIgnoredDuringExecution:
-                            items:
-                              properties:
-                                podAffinityTerm:
-                                  properties:
-                                    labelSelector:
-                                      properties:
-                                        matchExpressions:
-                                          items:
-                                            properties:
-                                              key:
-                                                type: string
-                                              operator:
-                                                type: string
-                                              values:
-                                                items:
-                                                  type: string
-                                                type: array
-                                                x-kubernetes-list-type: atomic
-                                            required:
-                                            - key
-                                            - operator
-                                            type: object
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        matchLabels:
-                                          additionalProperties:
-                                            type: string
-                                          type: object
-                                      type: object
-                                      x-kubernetes-map-type: atomic
-                                    matchLabelKeys:
-                                      items:
-                                        type: string
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    mismatchLabelKeys:
-                                      items:
-                                        type: string
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    namespaceSelector:
-                                      properties:
-                                        matchExpressions:
-                                          items:
-                                            properties:
-                                              key:
-                                                type: string
-                                              operator:
-                                                type: string
-                                              values:
-                                                items:
-                                                  type: string
-                                                type: array
-                                                x-kubernetes-list-type: atomic
-                                            required:
-                                            - key
-                                            - operator
-                                            type: object
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        matchLabels:
-                                          additionalProperties:
-                                            type: string
-                                          type: object
-                                      type: object
-                                      x-kubernetes-map-type: atomic
-                                    namespaces:
-                                      items:
-                                        type: string
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    topologyKey:
-                                      type: string
-                                  required:
-                                  - topologyKey
-                                  type: object
-                                weight:
-                                  format: int32
-                                  maximum: 2147483647
-                                  minimum: -2147483647
-                                  type: integer
-                                  x-kubernetes-validations:
-                                  - message: must be an integer
-                                    rule: type(self) == int
-                              required:
-                              - podAffinityTerm
-                              - weight
-                              type: object
-                            type: array
-                            x-kubernetes-list-type: atomic
-                          requiredDuringSchedulingIgnoredDuringExecution:
-                            items:
-                              properties:
-                                labelSelector:
-                                  properties:
-                                    matchExpressions:
-                                      items:
-                                        properties:
-                                          key:
-                                            type: string
-                                          operator:
-                                            type: string
-                                          values:
-                                            items:
-                                              type: string
-                                            type: array
-                                            x-kubernetes-list-type: atomic
-                                        required:
-                                        - key
-                                        - operator
-                                        type: object
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    matchLabels:
-                                      additionalProperties:
-                                        type: string
-                                      type: object
-                                  type: object
-                                  x-kubernetes-map-type: atomic
-                                matchLabelKeys:
-                                  items:
-                                    type: string
-                                  type: array
-                                  x-kubernetes-list-type: atomic
-                                mismatchLabelKeys:
-                                  items:
-                                    type: string
-                                  type: array
-                                  x-kubernetes-list-type: atomic
-                                namespaceSelector:
-                                  properties:
-                                    matchExpressions:
-                                      items:
-                                        properties:
-                                          key:
-                                            type: string
-                                          operator:
-                                            type: string
-                                          values:
-                                            items:
-                                              type: string
-                                            type: array
-                                            x-kubernetes-list-type: atomic
-                                        required:
-                                        - key
-                                        - operator
-                                        type: object
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    matchLabels:
-                                      additionalProperties:
-                                        type: string
-                                      type: object
-                                  type: object
-                                  x-kubernetes-map-type: atomic
-                                namespaces:
-                                  items:
-                                    type: string
-                                  type: array
-                                  x-kubernetes-list-type: atomic
-                                topologyKey:
-                                  type: string
-                              required:
-                              - topologyKey
-                              type: object
-                            type: array
-                            x-kubernetes-list-type: atomic
-                        type: object
-                      podAntiAffinity:
-                        properties:
-                          preferredDuringSchedulingIgnoredDuringExecution:
-                            items:
-                              properties:
-                                podAffinityTerm:
-                                  properties:
-                                    labelSelector:
-                                      properties:
-                                        matchExpressions:
-                                          items:
-                                            properties:
-                                              key:
-                                                type: string
-                                              operator:
-                                                type: string
-                                              values:
-                                                items:
-                                                  type: string
-                                                type: array
-                                                x-kubernetes-list-type: atomic
-                                            required:
-                                            - key
-                                            - operator
-                                            type: object
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        matchLabels:
-                                          additionalProperties:
-                                            type: string
-                                          type: object
-                                      type: object
-                                      x-kubernetes-map-type: atomic
-                                    matchLabelKeys:
-                                      items:
-                                        type: string
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    mismatchLabelKeys:
-                                      items:
-                                        type: string
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    namespaceSelector:
-                                      properties:
-                                        matchExpressions:
-                                          items:
-                                            properties:
-                                              key:
-                                                type: string
-                                              operator:
-                                                type: string
-                                              values:
-                                                items:
-                                                  type: string
-                                                type: array
-                                                x-kubernetes-list-type: atomic
-                                            required:
-                                            - key
-                                            - operator
-                                            type: object
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        matchLabels:
-                                          additionalProperties:
-                                            type: string
-                                          type: object
-                                      type: object
-                                      x-kubernetes-map-type: atomic
-                                    namespaces:
-                                      items:
-                                        type: string
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    topologyKey:
-                                      type: string
-                                  required:
-                                  - topologyKey
-                                  type: object
-                                weight:
-                                  format: int32
-                                  maximum: 2147483647
-                                  minimum: -2147483647
-                                  type: integer
-                                  x-kubernetes-validations:
-                                  - message: must be an integer
-                                    rule: type(self) == int
-                              required:
-                              - podAffinityTerm
-                              - weight
-                              type: object
-                            type: array
-                            x-kubernetes-list-type: atomic
-                          requiredDuringSchedulingIgnoredDuringExecution:
-                            items:
-                              properties:
-                                labelSelector:
-                                  properties:
-                                    matchExpressions:
-                                      items:
-                                        properties:
-                                          key:
-                                            type: string
-                                          operator:
-                                            type: string
-                                          values:
-                                            items:
-                                              type: string
-                                            type: array
-                                            x-kubernetes-list-type: atomic
-                                        required:
-                                        - key
-                                        - operator
-                                        type: object
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    matchLabels:
-                                      additionalProperties:
-                                        type: string
-                                      type: object
-                                  type: object
-                                  x-kubernetes-map-type: atomic
-                                matchLabelKeys:
-                                  items:
-                                    type: string
-                                  type: array
-                                  x-kubernetes-list-type: atomic
-                                mismatchLabelKeys:
-                                  items:
-                                    type: string
-                                  type: array
-                                  x-kubernetes-list-type: atomic
-                                namespaceSelector:
-                                  properties:
-                                    matchExpressions:
-                                      items:
-                                        properties:
-                                          key:
-                                            type: string
-                                          operator:
-                                            type: string
-                                          values:
-                                            items:
-                                              type: string
-                                            type: array
-                                            x-kubernetes-list-type: atomic
-                                        required:
-                                        - key
-                                        - operator
-                                        type: object
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    matchLabels:
-                                      additionalProperties:
-                                        type: string
-                                      type: object
-                                  type: object
-                                  x-kubernetes-map-type: atomic
-                                namespaces:
-                                  items:
-                                    type: string
-                                  type: array
-                                  x-kubernetes-list-type: atomic
-                                topologyKey:
-                                  type: string
-                              required:
-                              - topologyKey
-                              type: object
-                            type: array
-                            x-kubernetes-list-type: atomic
-                        type: object
-                    type: object
-                  env:
-                    description: |-
-                      Environment variables to add to the member's container. Default: none. POD_NAME,
-                      POD_NAMESPACE and names that start with ETCD_ or QUORATE_ are reserved.
-                    items:
-                      properties:
-                        name:
-                          type: string
-                        value:
-                          type: string
-                        valueFrom:
-                          properties:
-                            configMapKeyRef:
-                              properties:
-                                key:
-                                  type: string
-                                name:
-                                  default: ""
-                                  type: string
-                                optional:
-                                  type: boolean
-                              required:
-                              - key
-                              type: object
-                              x-kubernetes-map-type: atomic
-                            fieldRef:
-                              properties:
-                                apiVersion:
-                                  type: string
-                                fieldPath:
-                                  type: string
-                              required:
-                              - fieldPath
-                              type: object
-                              x-kubernetes-map-type: atomic
-                            fileKeyRef:
-                              properties:
-                                key:
-                                  type: string
-                                optional:
-                                  default: false
-                                  type: boolean
-                                path:
-                                  type: string
-                                volumeName:
-                                  type: string
-                              required:
-                              - key
-                              - path
-                              - volumeName
-                              type: object
-                              x-kubernetes-map-type: atomic
-                            resourceFieldRef:
-                              properties:
-                                containerName:
-                                  type: string
-                                divisor:
-                                  anyOf:
-                                  - type: integer
-                                  - type: string
-                                  maxLength: 32
-                                  maximum: 9007199254740991
-                                  minimum: 0
-                                  pattern: ^[0-9]{1,19}(\.[0-9]{1,9})?(n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
-                                  x-kubernetes-int-or-string: true
-                                resource:
-                                  type: string
-                              required:
-                              - resource
-                              type: object
-                              x-kubernetes-map-type: atomic
-                            secretKeyRef:
-                              properties:
-                                key:
-                                  type: string
-                                name:
-                                  default: ""
-                                  type: string
-                                optional:
-                                  type: boolean
-                              required:
-                              - key
-                              type: object
-                              x-kubernetes-map-type: atomic
-                          type: object
-                      required:
-                      - name
-                      type: object
-                    maxItems: 64
-                    type: array
-                    x-kubernetes-list-map-keys:
-                    - name
-                    x-kubernetes-list-type: map
-                  imagePullPolicy:
-                    description: |-
-                      When to pull the member's image: Always, IfNotPresent or Never. Default:
-                      IfNotPresent.
-                    enum:
-                    - Always
-                    - IfNotPresent
-                    - Never
-                    type: string
-                  imagePullSecrets:
-                    description: |-
-                      Secrets in the same namespace with credentials for pulling the member's image.
-                      Default: none.
-                    items:
-                      properties:
-                        name:
-                          default: ""
-                          type: string
-                      type: object
-                      x-kubernetes-map-type: atomic
-                    maxItems: 16
-                    type: array
-                    x-kubernetes-list-map-keys:
-                    - name
-                    x-kubernetes-list-type: map
-                  metadata:
-                    description: |-
-                      Labels and annotations to add to each pod. They take precedence over
-                      `spec.commonMetadata`. Changing them restarts nothing. Default: none.
-                    properties:
-                      annotations:
-                        additionalProperties:
-                          type: string
-                        type: object
-                      labels:
-                        additionalProperties:
-                          type: string
-                        type: object
-                    type: object
-                  nodeSelector:
-                    additionalProperties:
-                      type: string
-                    description: 'Labels that a node must have for a member to run
-                      on it. Default: none.'
-                    maxProperties: 32
-                    type: object
-                  priorityClassName:
-                    description: |-
-                      Name of the PriorityClass of the pods. Default: that of the Kubernetes
-                      cluster.
-                    maxLength: 253
-                    pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
-                    type: string
-                  resources:
-                    description: |-
-                      CPU and memory of the member's container. Default: requests of 100m CPU and
-                      256Mi memory, and no limits.
-                    properties:
-                      claims:
-                        items:
-                          properties:
-                            name:
-                              type: string
-                            request:
-                              type: string
-                          required:
-                          - name
-                          type: object
-                        type: array
-                        x-kubernetes-list-map-keys:
-                        - name
-                        x-kubernetes-list-type: map
-                      limits:
-                        additionalProperties:
-                          anyOf:
-                          - type: integer
-                          - type: string
-                          maxLength: 32
-                          maximum: 9007199254740991
-                          minimum: 0
-                          pattern: ^[0-9]{1,19}(\.[0-9]{1,9})?(n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
-                          x-kubernetes-int-or-string: true
-                        type: object
-                        x-kubernetes-validations:
-                        - message: 'memory must be at least 16Mi: 512 means bytes,
-                            and 512m thousandths of a byte; use Mi or Gi, such as
-                            512Mi'
-                          rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
-                            || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
-                            q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''16Mi''))
-                            >= 0)'
-                        - message: 'ephemeral-storage must be at least 1Mi: 512 means
-                            bytes, and 512m thousandths of a byte; use Mi or Gi, such
-                            as 512Mi'
-                          rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
-                            || !isQuantity(string(self[''ephemeral-storage''])) ||
-                            [quantity(string(self[''ephemeral-storage'']))].all(q,
-                            q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
-                            >= 0)'
-                      requests:
-                        additionalProperties:
-                          anyOf:
-                          - type: integer
-                          - type: string
-                          maxLength: 32
-                          maximum: 9007199254740991
-                          minimum: 0
-                          pattern: ^[0-9]{1,19}(\.[0-9]{1,9})?(n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
-                          x-kubernetes-int-or-string: true
-                        type: object
-                        x-kubernetes-validations:
-                        - message: 'memory must be at least 1Mi: 512 means bytes,
-                            and 512m thousandths of a byte; use Mi or Gi, such as
-                            512Mi'
-                          rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
-                            || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
-                            q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
-                            >= 0)'
-                        - message: 'ephemeral-storage must be at least 1Mi: 512 means
-                            bytes, and 512m thousandths of a byte; use Mi or Gi, such
-                            as 512Mi'
-                          rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
-                            || !isQuantity(string(self[''ephemeral-storage''])) ||
-                            [quantity(string(self[''ephemeral-storage'']))].all(q,
-                            q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
-                            >= 0)'
-                    type: object
-                  runtimeClassName:
-                    description: 'Name of the RuntimeClass of the pods. Default: that
-                      of the nodes.'
-                    maxLength: 253
-                    minLength: 1
-                    pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
-                    type: string
-                  schedulerName:
-                    description: |-
-                      Name of the scheduler that places the pods. Default: that of the Kubernetes
-                      cluster.
-                    maxLength: 253
-                    pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
-                    type: string
-                  securityContext:
-                    description: |-
-                      Security context of the pods. Default: non-root, user and group 65532, the volume owned
-                      by that group, and the runtime's default seccomp profile. If you set this field without
-                      `runAsUser`, even to `{}`, the platform chooses user, group and fsGroup, as OpenShift does.
-                      Settings that the restricted Pod Security level forbids are rejected.
-                    properties:
-                      appArmorProfile:
-                        properties:
-                          localhostProfile:
-                            type: string
-                          type:
-                            type: string
-                        required:
-                        - type
-                        type: object
-                      fsGroup:
-                        format: int64
-                        maximum: 9007199254740991
-                        minimum: -9007199254740991
-                        type: integer
-                        x-kubernetes-validations:
-                        - message: must be an integer
-                          rule: type(self) == int
-                      fsGroupChangePolicy:
-                        type: string
-                      runAsGroup:
-                        format: int64
-                        maximum: 9007199254740991
-                        minimum: -9007199254740991
-                        type: integer
-                        x-kubernetes-validations:
-                        - message: must be an integer
-                          rule: type(self) == int
-                      runAsNonRoot:
-                        type: boolean
-                      runAsUser:
-                        format: int64
-                        maximum: 9007199254740991
-                        minimum: -9007199254740991
-                        type: integer
-                        x-kubernetes-validations:
-                        - message: must be an integer
-                          rule: type(self) == int
-                      seLinuxChangePolicy:
-                        type: string
-                      seLinuxOptions:
-                        properties:
-                          level:
-                            type: string
-                          role:
-                            type: string
-                          type:
-                            type: string
-                          user:
-                            type: string
-                        type: object
-                      seccompProfile:
-                        properties:
-                          localhostProfile:
-                            type: string
-                          type:
-                            type: string
-                        required:
-                        - type
-                        type: object
-                      supplementalGroups:
-                        items:
-                          format: int64
-                          maximum: 9007199254740991
-                          minimum: -9007199254740991
-                          type: integer
-                          x-kubernetes-validations:
-                          - message: must be an integer
-                            rule: type(self) == int
-                        type: array
-                        x-kubernetes-list-type: atomic
-                      supplementalGroupsPolicy:
-                        type: string
-                      sysctls:
-                        items:
-                          properties:
-                            name:
-                              type: string
-                            value:
-                              type: string
-                          required:
-                          - name
-                          - value
-                          type: object
-                        type: array
-                        x-kubernetes-list-type: atomic
-                      windowsOptions:
-                        properties:
-                          gmsaCredentialSpec:
-                            type: string
-                          gmsaCredentialSpecName:
-                            type: string
-                          hostProcess:
-                            type: boolean
-                          runAsUserName:
-                            type: string
-                        type: object
-                    type: object
-                    x-kubernetes-validations:
-                    - fieldPath: .runAsNonRoot
-                      message: spec.podTemplate.securityContext.runAsNonRoot must
-                        not be false, which the restricted Pod Security level forbids;
-                        remove it
-                      rule: '!has(self.runAsNonRoot) || self.runAsNonRoot'
-                    - fieldPath: .runAsUser
-                      message: spec.podTemplate.securityContext.runAsUser must not
-                        be 0, which the restricted Pod Security level forbids; use
-                        another user or remove it
-                      rule: '!has(self.runAsUser) || self.runAsUser > 0'
-                    - fieldPath: .seccompProfile
-                      message: spec.podTemplate.securityContext.seccompProfile.type
-                        must not be Unconfined, which the restricted Pod Security
-                        level forbids; use RuntimeDefault or remove it
-                      rule: '!has(self.seccompProfile) || self.seccompProfile.type
-                        != ''Unconfined'''
-                    - fieldPath: .appArmorProfile
-                      message: spec.podTemplate.securityContext.appArmorProfile.type
-                        must not be Unconfined, which the restricted Pod Security
-                        level forbids; use RuntimeDefault or remove it
-                      rule: '!has(self.appArmorProfile) || self.appArmorProfile.type
-                        != ''Unconfined'''
-                    - fieldPath: .sysctls
-                      message: spec.podTemplate.securityContext.sysctls is not supported
-                        by this release of Quorate; remove it
-                      rule: '!has(self.sysctls) || size(self.sysctls) == 0'
-                    - fieldPath: .windowsOptions
-                      message: spec.podTemplate.securityContext.windowsOptions must
-                        not be set, because members run on Linux; remove it
-                      rule: '!has(self.windowsOptions)'
-                    - fieldPath: .seLinuxOptions
-                      message: spec.podTemplate.securityContext.seLinuxOptions must
-                        not set a user, a role, or a type other than container_t,
-                        container_init_t, container_kvm_t or container_engine_t, which
-                        the restricted Pod Security level forbids; remove them
-                      rule: '!has(self.seLinuxOptions) || ((!has(self.seLinuxOptions.user)
-                        || self.seLinuxOptions.user == '''') && (!has(self.seLinuxOptions.role)
-                        || self.seLinuxOptions.role == '''') && (!has(self.seLinuxOptions.type)
-                        || self.seLinuxOptions.type in ['''', ''container_t'', ''container_init_t'',
-                        ''container_kvm_t'', ''container_engine_t'']))'
-                  serviceAccountName:
-                    description: |-
-                      Name of the ServiceAccount of the pods. Default: the namespace's default ServiceAccount.
-                      Members never call the Kubernetes API, so no token is mounted.
-                    maxLength: 253
-                    pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
-                    type: string
-                  terminationGracePeriodSeconds:
-                    description: |-
-                      Time in seconds that a stopping member has to transfer leadership and close its files;
-                      between 10 and 600. Default: 30.
-                    format: int64
-                    maximum: 600
-                    minimum: 10
-                    type: integer
-                    x-kubernetes-validations:
-                    - message: must be an integer
-                      rule: type(self) == int
-                  tolerations:
-                    description: 'Tolerations of the member pods. Default: none.'
-                    items:
-                      properties:
-                        effect:
-                          type: string
-                        key:
-                          type: string
-                        operator:
-                          type: string
-                        tolerationSeconds:
-                          format: int64
-                          maximum: 9007199254740991
-                          minimum: -9007199254740991
-                          type: integer
-                          x-kubernetes-validations:
-                          - message: must be an integer
-                            rule: type(self) == int
-                        value:
-                          type: string
-                      type: object
-                    maxItems: 64
-                    type: array
-                    x-kubernetes-list-type: atomic
-                  topologySpreadConstraints:
-                    description: |-
-                      How to spread the members over nodes and zones. Default: losing one node never loses
-                      quorum, even if members must wait for a node, and zones are used as evenly as possible.
-                      If the Kubernetes cluster has never had enough nodes, members share the available ones.
-                      Your constraints are added to these defaults. One on the zone replaces the default for
-                      zones, and one on kubernetes.io/hostname replaces all defaults. A constraint without
-                      `labelSelector` counts the members of this cluster. One that selects no member is ignored.
-                    items:
-                      properties:
-                        labelSelector:
-                          properties:
-                            matchExpressions:
-                              items:
-                                properties:
-                                  key:
-                                    type: string
-                                  operator:
-                                    type: string
-                                  values:
-                                    items:
-                                      type: string
-                                    type: array
-                                    x-kubernetes-list-type: atomic
-                                required:
-                                - key
-                                - operator
-                                type: object
-                              type: array
-                              x-kubernetes-list-type: atomic
-                            matchLabels:
-                              additionalProperties:
-                                type: string
-                              type: object
-                          type: object
-                          x-kubernetes-map-type: atomic
-                        matchLabelKeys:
-                          items:
-                            type: string
-                          type: array
-                          x-kubernetes-list-type: atomic
-                        maxSkew:
-                          format: int32
-                          maximum: 2147483647
-                          minimum: -2147483647
-                          type: integer
-                          x-kubernetes-validations:
-                          - message: must be an integer
-                            rule: type(self) == int
-                        minDomains:
-                          format: int32
-                          maximum: 2147483647
-                          minimum: -2147483647
-                          type: integer
-                          x-kubernetes-validations:
-                          - message: must be an integer
-                            rule: type(self) == int
-                        nodeAffinityPolicy:
-                          type: string
-                        nodeTaintsPolicy:
-                          type: string
-                        topologyKey:
-                          type: string
-                        whenUnsatisfiable:
-                          type: string
-                      required:
-                      - maxSkew
-                      - topologyKey
-                      - whenUnsatisfiable
-                      type: object
-                    maxItems: 16
-                    type: array
-                    x-kubernetes-list-map-keys:
-                    - topologyKey
-                    - whenUnsatisfiable
-                    x-kubernetes-list-type: map
-                type: object
               location:
                 description: URL of the data in the store.
                 type: string
@@ -2322,14 +1362,922 @@ spec:
                 description: 'The operator''s private bookkeeping. It can change in
                   any release: do not read or edit it.'
                 properties:
+                  jobDefaults:
+                    properties:
+                      affinity:
+                        properties:
+                          nodeAffinity:
+                            properties:
+                              preferredDuringSchedulingIgnoredDuringExecution:
+                                items:
+                                  properties:
+                                    preference:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        matchFields:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                    weight:
+                                      format: int32
+                                      maximum: 2147483647
+                                      minimum: -2147483647
+                                      type: integer
+                                      x-kubernetes-validations:
+                                      - message: must be an integer
+                                        rule: type(self) == int
+                                  required:
+                                  - preference
+                                  - weight
+                                  type: object
+                                type: array
+                                x-kubernetes-list-type: atomic
+                              requiredDuringSchedulingIgnoredDuringExecution:
+                                properties:
+                                  nodeSelectorTerms:
+                                    items:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        matchFields:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - nodeSelectorTerms
+                                type: object
+                                x-kubernetes-map-type: atomic
+                            type: object
+                          podAffinity:
+                            properties:
+                              preferredDuringSchedulingIgnoredDuringExecution:
+                                items:
+                                  properties:
+                                    podAffinityTerm:
+                                      properties:
+                                        labelSelector:
+                                          properties:
+                                            matchExpressions:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                  operator:
+                                                    type: string
+                                                  values:
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                    x-kubernetes-list-type: atomic
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                              x-kubernetes-list-type: atomic
+                                            matchLabels:
+                                              additionalProperties:
+                                                type: string
+                                              type: object
+                                          type: object
+                                          x-kubernetes-map-type: atomic
+                                        matchLabelKeys:
+                                          items:
+                                            type: string
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        mismatchLabelKeys:
+                                          items:
+                                            type: string
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        namespaceSelector:
+                                          properties:
+                                            matchExpressions:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                  operator:
+                                                    type: string
+                                                  values:
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                    x-kubernetes-list-type: atomic
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                              x-kubernetes-list-type: atomic
+                                            matchLabels:
+                                              additionalProperties:
+                                                type: string
+                                              type: object
+                                          type: object
+                                          x-kubernetes-map-type: atomic
+                                        namespaces:
+                                          items:
+                                            type: string
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        topologyKey:
+                                          type: string
+                                      required:
+                                      - topologyKey
+                                      type: object
+                                    weight:
+                                      format: int32
+                                      maximum: 2147483647
+                                      minimum: -2147483647
+                                      type: integer
+                                      x-kubernetes-validations:
+                                      - message: must be an integer
+                                        rule: type(self) == int
+                                  required:
+                                  - podAffinityTerm
+                                  - weight
+                                  type: object
+                                type: array
+                                x-kubernetes-list-type: atomic
+                              requiredDuringSchedulingIgnoredDuringExecution:
+                                items:
+                                  properties:
+                                    labelSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: string
+                                          type: object
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                    matchLabelKeys:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    mismatchLabelKeys:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    namespaceSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: string
+                                          type: object
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                    namespaces:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    topologyKey:
+                                      type: string
+                                  required:
+                                  - topologyKey
+                                  type: object
+                                type: array
+                                x-kubernetes-list-type: atomic
+                            type: object
+                          podAntiAffinity:
+                            properties:
+                              preferredDuringSchedulingIgnoredDuringExecution:
+                                items:
+                                  properties:
+                                    podAffinityTerm:
+                                      properties:
+                                        labelSelector:
+                                          properties:
+                                            matchExpressions:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                  operator:
+                                                    type: string
+                                                  values:
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                    x-kubernetes-list-type: atomic
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                              x-kubernetes-list-type: atomic
+                                            matchLabels:
+                                              additionalProperties:
+                                                type: string
+                                              type: object
+                                          type: object
+                                          x-kubernetes-map-type: atomic
+                                        matchLabelKeys:
+                                          items:
+                                            type: string
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        mismatchLabelKeys:
+                                          items:
+                                            type: string
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        namespaceSelector:
+                                          properties:
+                                            matchExpressions:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                  operator:
+                                                    type: string
+                                                  values:
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                    x-kubernetes-list-type: atomic
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                              x-kubernetes-list-type: atomic
+                                            matchLabels:
+                                              additionalProperties:
+                                                type: string
+                                              type: object
+                                          type: object
+                                          x-kubernetes-map-type: atomic
+                                        namespaces:
+                                          items:
+                                            type: string
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        topologyKey:
+                                          type: string
+                                      required:
+                                      - topologyKey
+                                      type: object
+                                    weight:
+                                      format: int32
+                                      maximum: 2147483647
+                                      minimum: -2147483647
+                                      type: integer
+                                      x-kubernetes-validations:
+                                      - message: must be an integer
+                                        rule: type(self) == int
+                                  required:
+                                  - podAffinityTerm
+                                  - weight
+                                  type: object
+                                type: array
+                                x-kubernetes-list-type: atomic
+                              requiredDuringSchedulingIgnoredDuringExecution:
+                                items:
+                                  properties:
+                                    labelSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: string
+                                          type: object
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                    matchLabelKeys:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    mismatchLabelKeys:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    namespaceSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: string
+                                          type: object
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                    namespaces:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    topologyKey:
+                                      type: string
+                                  required:
+                                  - topologyKey
+                                  type: object
+                                type: array
+                                x-kubernetes-list-type: atomic
+                            type: object
+                        type: object
+                      env:
+                        items:
+                          properties:
+                            name:
+                              type: string
+                            value:
+                              type: string
+                            valueFrom:
+                              properties:
+                                configMapKeyRef:
+                                  properties:
+                                    key:
+                                      type: string
+                                    name:
+                                      default: ""
+                                      type: string
+                                    optional:
+                                      type: boolean
+                                  required:
+                                  - key
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                                fieldRef:
+                                  properties:
+                                    apiVersion:
+                                      type: string
+                                    fieldPath:
+                                      type: string
+                                  required:
+                                  - fieldPath
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                                fileKeyRef:
+                                  properties:
+                                    key:
+                                      type: string
+                                    optional:
+                                      default: false
+                                      type: boolean
+                                    path:
+                                      type: string
+                                    volumeName:
+                                      type: string
+                                  required:
+                                  - key
+                                  - path
+                                  - volumeName
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                                resourceFieldRef:
+                                  properties:
+                                    containerName:
+                                      type: string
+                                    divisor:
+                                      anyOf:
+                                      - type: integer
+                                      - type: string
+                                      maxLength: 32
+                                      maximum: 9007199254740991
+                                      minimum: 0
+                                      pattern: ^[0-9]{1,19}(\.[0-9]{1,9})?(n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                                      x-kubernetes-int-or-string: true
+                                    resource:
+                                      type: string
+                                  required:
+                                  - resource
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                                secretKeyRef:
+                                  properties:
+                                    key:
+                                      type: string
+                                    name:
+                                      default: ""
+                                      type: string
+                                    optional:
+                                      type: boolean
+                                  required:
+                                  - key
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                              type: object
+                          required:
+                          - name
+                          type: object
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                      imagePullPolicy:
+                        enum:
+                        - Always
+                        - IfNotPresent
+                        - Never
+                        type: string
+                      imagePullSecrets:
+                        items:
+                          properties:
+                            name:
+                              default: ""
+                              type: string
+                          type: object
+                          x-kubernetes-map-type: atomic
+                        maxItems: 16
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                      metadata:
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            type: object
+                        type: object
+                      nodeSelector:
+                        additionalProperties:
+                          type: string
+                        maxProperties: 32
+                        type: object
+                      priorityClassName:
+                        maxLength: 253
+                        pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
+                        type: string
+                      resources:
+                        properties:
+                          claims:
+                            items:
+                              properties:
+                                name:
+                                  type: string
+                                request:
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                            type: array
+                            x-kubernetes-list-map-keys:
+                            - name
+                            x-kubernetes-list-type: map
+                          limits:
+                            additionalProperties:
+                              anyOf:
+                              - type: integer
+                              - type: string
+                              maxLength: 32
+                              maximum: 9007199254740991
+                              minimum: 0
+                              pattern: ^[0-9]{1,19}(\.[0-9]{1,9})?(n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                              x-kubernetes-int-or-string: true
+                            type: object
+                            x-kubernetes-validations:
+                            - message: 'memory must be at least 16Mi: 512 means bytes,
+                                and 512m thousandths of a byte; use Mi or Gi, such
+                                as 512Mi'
+                              rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
+                                || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
+                                q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''16Mi''))
+                                >= 0)'
+                            - message: 'ephemeral-storage must be at least 1Mi: 512
+                                means bytes, and 512m thousandths of a byte; use Mi
+                                or Gi, such as 512Mi'
+                              rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
+                                || !isQuantity(string(self[''ephemeral-storage'']))
+                                || [quantity(string(self[''ephemeral-storage'']))].all(q,
+                                q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
+                                >= 0)'
+                          requests:
+                            additionalProperties:
+                              anyOf:
+                              - type: integer
+                              - type: string
+                              maxLength: 32
+                              maximum: 9007199254740991
+                              minimum: 0
+                              pattern: ^[0-9]{1,19}(\.[0-9]{1,9})?(n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                              x-kubernetes-int-or-string: true
+                            type: object
+                            x-kubernetes-validations:
+                            - message: 'memory must be at least 1Mi: 512 means bytes,
+                                and 512m thousandths of a byte; use Mi or Gi, such
+                                as 512Mi'
+                              rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
+                                || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
+                                q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
+                                >= 0)'
+                            - message: 'ephemeral-storage must be at least 1Mi: 512
+                                means bytes, and 512m thousandths of a byte; use Mi
+                                or Gi, such as 512Mi'
+                              rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
+                                || !isQuantity(string(self[''ephemeral-storage'']))
+                                || [quantity(string(self[''ephemeral-storage'']))].all(q,
+                                q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
+                                >= 0)'
+                        type: object
+                      runtimeClassName:
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
+                        type: string
+                      schedulerName:
+                        maxLength: 253
+                        pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
+                        type: string
+                      securityContext:
+                        properties:
+                          appArmorProfile:
+                            properties:
+                              localhostProfile:
+                                type: string
+                              type:
+                                type: string
+                            required:
+                            - type
+                            type: object
+                          fsGroup:
+                            format: int64
+                            maximum: 9007199254740991
+                            minimum: -9007199254740991
+                            type: integer
+                            x-kubernetes-validations:
+                            - message: must be an integer
+                              rule: type(self) == int
+                          fsGroupChangePolicy:
+                            type: string
+                          runAsGroup:
+                            format: int64
+                            maximum: 9007199254740991
+                            minimum: -9007199254740991
+                            type: integer
+                            x-kubernetes-validations:
+                            - message: must be an integer
+                              rule: type(self) == int
+                          runAsNonRoot:
+                            type: boolean
+                          runAsUser:
+                            format: int64
+                            maximum: 9007199254740991
+                            minimum: -9007199254740991
+                            type: integer
+                            x-kubernetes-validations:
+                            - message: must be an integer
+                              rule: type(self) == int
+                          seLinuxChangePolicy:
+                            type: string
+                          seLinuxOptions:
+                            properties:
+                              level:
+                                type: string
+                              role:
+                                type: string
+                              type:
+                                type: string
+                              user:
+                                type: string
+                            type: object
+                          seccompProfile:
+                            properties:
+                              localhostProfile:
+                                type: string
+                              type:
+                                type: string
+                            required:
+                            - type
+                            type: object
+                          supplementalGroups:
+                            items:
+                              format: int64
+                              maximum: 9007199254740991
+                              minimum: -9007199254740991
+                              type: integer
+                              x-kubernetes-validations:
+                              - message: must be an integer
+                                rule: type(self) == int
+                            type: array
+                            x-kubernetes-list-type: atomic
+                          supplementalGroupsPolicy:
+                            type: string
+                          sysctls:
+                            items:
+                              properties:
+                                name:
+                                  type: string
+                                value:
+                                  type: string
+                              required:
+                              - name
+                              - value
+                              type: object
+                            type: array
+                            x-kubernetes-list-type: atomic
+                          windowsOptions:
+                            properties:
+                              gmsaCredentialSpec:
+                                type: string
+                              gmsaCredentialSpecName:
+                                type: string
+                              hostProcess:
+                                type: boolean
+                              runAsUserName:
+                                type: string
+                            type: object
+                        type: object
+                        x-kubernetes-validations:
+                        - fieldPath: .runAsNonRoot
+                          message: spec.podTemplate.securityContext.runAsNonRoot must
+                            not be false, which the restricted Pod Security level
+                            forbids; remove it
+                          rule: '!has(self.runAsNonRoot) || self.runAsNonRoot'
+                        - fieldPath: .runAsUser
+                          message: spec.podTemplate.securityContext.runAsUser must
+                            not be 0, which the restricted Pod Security level forbids;
+                            use another user or remove it
+                          rule: '!has(self.runAsUser) || self.runAsUser > 0'
+                        - fieldPath: .seccompProfile
+                          message: spec.podTemplate.securityContext.seccompProfile.type
+                            must not be Unconfined, which the restricted Pod Security
+                            level forbids; use RuntimeDefault or remove it
+                          rule: '!has(self.seccompProfile) || self.seccompProfile.type
+                            != ''Unconfined'''
+                        - fieldPath: .appArmorProfile
+                          message: spec.podTemplate.securityContext.appArmorProfile.type
+                            must not be Unconfined, which the restricted Pod Security
+                            level forbids; use RuntimeDefault or remove it
+                          rule: '!has(self.appArmorProfile) || self.appArmorProfile.type
+                            != ''Unconfined'''
+                        - fieldPath: .sysctls
+                          message: spec.podTemplate.securityContext.sysctls is not
+                            supported by this release of Quorate; remove it
+                          rule: '!has(self.sysctls) || size(self.sysctls) == 0'
+                        - fieldPath: .windowsOptions
+                          message: spec.podTemplate.securityContext.windowsOptions
+                            must not be set, because members run on Linux; remove
+                            it
+                          rule: '!has(self.windowsOptions)'
+                        - fieldPath: .seLinuxOptions
+                          message: spec.podTemplate.securityContext.seLinuxOptions
+                            must not set a user, a role, or a type other than container_t,
+                            container_init_t, container_kvm_t or container_engine_t,
+                            which the restricted Pod Security level forbids; remove
+                            them
+                          rule: '!has(self.seLinuxOptions) || ((!has(self.seLinuxOptions.user)
+                            || self.seLinuxOptions.user == '''') && (!has(self.seLinuxOptions.role)
+                            || self.seLinuxOptions.role == '''') && (!has(self.seLinuxOptions.type)
+                            || self.seLinuxOptions.type in ['''', ''container_t'',
+                            ''container_init_t'', ''container_kvm_t'', ''container_engine_t'']))'
+                      serviceAccountName:
+                        maxLength: 253
+                        pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
+                        type: string
+                      terminationGracePeriodSeconds:
+                        format: int64
+                        maximum: 600
+                        minimum: 10
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
+                      tolerations:
+                        items:
+                          properties:
+                            effect:
+                              type: string
+                            key:
+                              type: string
+                            operator:
+                              type: string
+                            tolerationSeconds:
+                              format: int64
+                              maximum: 9007199254740991
+                              minimum: -9007199254740991
+                              type: integer
+                              x-kubernetes-validations:
+                              - message: must be an integer
+                                rule: type(self) == int
+                            value:
+                              type: string
+                          type: object
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      topologySpreadConstraints:
+                        items:
+                          properties:
+                            labelSelector:
+                              properties:
+                                matchExpressions:
+                                  items:
+                                    properties:
+                                      key:
+                                        type: string
+                                      operator:
+                                        type: string
+                                      values:
+                                        items:
+                                          type: string
+                                        type: array
+                                        x-kubernetes-list-type: atomic
+                                    required:
+                                    - key
+                                    - operator
+                                    type: object
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                matchLabels:
+                                  additionalProperties:
+                                    type: string
+                                  type: object
+                              type: object
+                              x-kubernetes-map-type: atomic
+                            matchLabelKeys:
+                              items:
+                                type: string
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            maxSkew:
+                              format: int32
+                              maximum: 2147483647
+                              minimum: -2147483647
+                              type: integer
+                              x-kubernetes-validations:
+                              - message: must be an integer
+                                rule: type(self) == int
+                            minDomains:
+                              format: int32
+                              maximum: 2147483647
+                              minimum: -2147483647
+                              type: integer
+                              x-kubernetes-validations:
+                              - message: must be an integer
+                                rule: type(self) == int
+                            nodeAffinityPolicy:
+                              type: string
+                            nodeTaintsPolicy:
+                              type: string
+                            topologyKey:
+                              type: string
+                            whenUnsatisfiable:
+                              type: string
+                          required:
+                          - maxSkew
+                          - topologyKey
+                          - whenUnsatisfiable
+                          type: object
+                        maxItems: 16
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - topologyKey
+                        - whenUnsatisfiable
+                        x-kubernetes-list-type: map
+                    type: object
                   jobUID:
-                    description: |-
-                      UID of the first Job of this backup. A later Job uses it to recognize data that is
-                      already in the store.
                     maxLength: 64
                     type: string
                   maybePartlyDeleted:
-                    description: True if a Job may have deleted part of the data.
                     type: boolean
                 type: object
               revision:

@@ -82,11 +82,11 @@ spec:
             description: What to back up, when, where to store it, and how long to
               keep it.
             properties:
-              acknowledgedLineages:
+              acknowledgedClusterIDs:
                 description: |-
-                  IDs from status.storedLineages that you know about. If the store has backups under the
-                  cluster's name from a lineage that the cluster does not continue, BackupHealthy is False
-                  until you list it here. This deletes nothing. Default: none.
+                  IDs of other clusters with this name whose backups you know about, such as a cluster that
+                  was deleted and created again empty. While the store has such backups, BackupHealthy is
+                  False, and its message shows the ID to list here. This deletes nothing. Default: none.
                 items:
                   maxLength: 16
                   pattern: ^[0-9a-f]{1,16}$
@@ -1689,15 +1689,10 @@ spec:
                   any release: do not read or edit it.'
                 properties:
                   archive:
-                    description: The state of the archive. The condition Archiving
-                      says whether it works.
                     properties:
                       afterGap:
-                        description: Whether the period began with a gap.
                         type: boolean
                       baseAttempts:
-                        description: Number of backups that were started as the base
-                          of this period.
                         format: int32
                         maximum: 2147483647
                         minimum: -2147483647
@@ -1706,7 +1701,6 @@ spec:
                         - message: must be an integer
                           rule: type(self) == int
                       completeAfter:
-                        description: The revision after which the archive has no gap.
                         format: int64
                         maximum: 9007199254740991
                         minimum: -9007199254740991
@@ -1715,12 +1709,9 @@ spec:
                         - message: must be an integer
                           rule: type(self) == int
                       etcdVersion:
-                        description: The minor version of etcd, such as 3.6.
                         maxLength: 32
                         type: string
                       gaps:
-                        description: 'Number of gaps: how often etcd has compacted
-                          writes before they were archived.'
                         format: int64
                         maximum: 9007199254740991
                         minimum: -9007199254740991
@@ -1729,94 +1720,60 @@ spec:
                         - message: must be an integer
                           rule: type(self) == int
                       lastBaseTime:
-                        description: |-
-                          When a backup was last started as a base. The next one waits at least ten minutes, unless
-                          `scope` or `etcdVersion` changes.
                         maxLength: 35
                         pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                         type: string
                       period:
-                        description: |-
-                          ID of the current period of the archive. Each period needs a backup as its base. A new one
-                          begins after a gap, and when `scope` or `etcdVersion` changes.
                         maxLength: 64
                         type: string
                       scope:
-                        description: |-
-                          Hash of the store, its keys, the timeline and the outvoted members. Empty until the archiver
-                          has stored a segment after a change of them.
                         maxLength: 64
                         type: string
                       waitingSince:
-                        description: Since when the archiver is not known to work.
-                          Empty while it works, or is not meant to run.
                         maxLength: 35
                         pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                         type: string
                     type: object
                   lastBackupInputs:
-                    description: |-
-                      The inputs of the last backup. If the store or the timeline changes, the schedule makes a
-                      backup at once. After a failed backup, so does a change of the Secrets.
                     properties:
                       secrets:
-                        description: Hash of the Secrets of the store.
                         maxLength: 32
                         type: string
                       settings:
-                        description: Hash of the settings of the Job's pod.
                         maxLength: 32
                         type: string
                       store:
-                        description: Hash of the spec of the store.
                         maxLength: 32
                         type: string
                       timeline:
-                        description: Hash of the timeline of the cluster.
                         maxLength: 32
                         type: string
                     type: object
                   lastStoreCheckScope:
-                    description: |-
-                      Hash of the inputs of the last check, such as the store and the timeline. If one of them changes,
-                      the store is checked again at once.
                     maxLength: 64
                     type: string
                   observedDrillSchedule:
-                    description: The drill schedule currently in effect.
                     properties:
                       since:
-                        description: |-
-                          When these settings took effect. Runs missed before this time are skipped. Empty means
-                          when the schedule was created.
                         maxLength: 35
                         pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                         type: string
                       slots:
-                        description: The schedule and its time zone.
                         maxLength: 256
                         type: string
                       suspended:
-                        description: Whether the schedule was suspended.
                         type: boolean
                     type: object
                   observedSchedule:
-                    description: The schedule currently in effect. The operator uses
-                      it to detect changes.
                     properties:
                       since:
-                        description: |-
-                          When these settings took effect. Runs missed before this time are skipped. Empty means
-                          when the schedule was created.
                         maxLength: 35
                         pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                         type: string
                       slots:
-                        description: The schedule and its time zone.
                         maxLength: 256
                         type: string
                       suspended:
-                        description: Whether the schedule was suspended.
                         type: boolean
                     type: object
                 type: object
@@ -1844,16 +1801,17 @@ spec:
                 required:
                 - scope
                 type: object
-              storedLineages:
+              storedClusters:
                 description: |-
-                  The lineages that have backups under the cluster's name in the store, as of the last
-                  successful check. At most 8: first the timelines with a `relation`, then the newest.
+                  The clusters that have backups under this cluster's name in the store, as of the last
+                  successful check. At most 8: first those with a `relation`, then the newest.
                 items:
-                  description: StoredLineage describes the newest backup of one lineage
+                  description: StoredCluster describes the newest backup of one cluster
                     in a store.
                   properties:
                     id:
-                      description: ID of the lineage, in hexadecimal digits.
+                      description: The ID that the cluster had before any restore,
+                        in hexadecimal digits. With a `relation`, it equals `timeline`.
                       maxLength: 16
                       type: string
                     lastBackupTime:
@@ -1863,7 +1821,7 @@ spec:
                       type: string
                     relation:
                       description: |-
-                        Set for a timeline of the cluster's own lineage, whose ID is then in `id` too. Descendant: another
+                        Set for a timeline that shares its origin with this cluster. Descendant: another
                         cluster was restored from this one, and writes under its name. Skipped: this cluster
                         began with older data of that timeline than this store has.
                       maxLength: 16

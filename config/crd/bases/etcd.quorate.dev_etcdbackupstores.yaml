@@ -1172,22 +1172,6 @@ spec:
                 x-kubernetes-list-map-keys:
                 - condition
                 x-kubernetes-list-type: map
-              jobs:
-                description: What the operator gives its Jobs. `kubectl quorate` gives
-                  the same to the Job that reads this store.
-                properties:
-                  image:
-                    description: The backup image.
-                    maxLength: 1024
-                    type: string
-                  proxy:
-                    additionalProperties:
-                      type: string
-                    description: The operator's HTTPS_PROXY, HTTP_PROXY and NO_PROXY,
-                      without user and password.
-                    maxProperties: 3
-                    type: object
-                type: object
               lastCheckTime:
                 description: When the last check started.
                 maxLength: 35
@@ -1218,24 +1202,29 @@ spec:
                 description: 'The operator''s private bookkeeping. It can change in
                   any release: do not read or edit it.'
                 properties:
+                  jobs:
+                    properties:
+                      image:
+                        maxLength: 1024
+                        type: string
+                      proxy:
+                        additionalProperties:
+                          type: string
+                        maxProperties: 3
+                        type: object
+                    type: object
                   lastCheckInputs:
-                    description: The inputs of the last check. If one of them changes,
-                      the store is checked again.
                     properties:
                       secrets:
-                        description: Hash of the Secrets of the store.
                         maxLength: 32
                         type: string
                       settings:
-                        description: Hash of the settings of the Job's pod.
                         maxLength: 32
                         type: string
                       store:
-                        description: Hash of the spec of the store.
                         maxLength: 32
                         type: string
                       timeline:
-                        description: Hash of the timeline of the cluster.
                         maxLength: 32
                         type: string
                     type: object

@@ -78,8 +78,8 @@ spec:
             properties:
               auth:
                 description: |-
-                  etcd's own authentication, which EtcdUsers need. It requires TLS. Default: Quorate leaves
-                  authentication and all users as they are.
+                  etcd's own authentication, which EtcdUsers need. Default: Quorate leaves authentication
+                  and all users as they are.
                 properties:
                   mode:
                     description: |-
@@ -143,865 +143,6 @@ spec:
                       sets and removes this field. The operator only reads that etcd, and the members wait until
                       the command has stopped its writes. Default: none.
                     properties:
-                      job:
-                        description: 'Settings for the pod that copies the data. Default:
-                          those of the members.'
-                        properties:
-                          affinity:
-                            description: |-
-                              Affinity of the pods; `{}` allows every node. Default: the node affinity of the members,
-                              unless `nodeSelector` is set.
-                            properties:
-                              nodeAffinity:
-                                description: Describes node affinity scheduling rules
-                                  for the pod.
-                                properties:
-                                  preferredDuringSchedulingIgnoredDuringExecution:
-                                    items:
-                                      properties:
-                                        preference:
-                                          properties:
-                                            matchExpressions:
-                                              items:
-                                                properties:
-                                                  key:
-                                                    type: string
-                                                  operator:
-                                                    type: string
-                                                  values:
-                                                    items:
-                                                      type: string
-                                                    type: array
-                                                    x-kubernetes-list-type: atomic
-                                                required:
-                                                - key
-                                                - operator
-                                                type: object
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            matchFields:
-                                              items:
-                                                properties:
-                                                  key:
-                                                    type: string
-                                                  operator:
-                                                    type: string
-                                                  values:
-                                                    items:
-                                                      type: string
-                                                    type: array
-                                                    x-kubernetes-list-type: atomic
-                                                required:
-                                                - key
-                                                - operator
-                                                type: object
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                          type: object
-                                          x-kubernetes-map-type: atomic
-                                        weight:
-                                          format: int32
-                                          maximum: 2147483647
-                                          minimum: -2147483647
-                                          type: integer
-                                          x-kubernetes-validations:
-                                          - message: must be an integer
-                                            rule: type(self) == int
-                                      required:
-                                      - preference
-                                      - weight
-                                      type: object
-                                    type: array
-                                    x-kubernetes-list-type: atomic
-                                  requiredDuringSchedulingIgnoredDuringExecution:
-                                    properties:
-                                      nodeSelectorTerms:
-                                        items:
-                                          properties:
-                                            matchExpressions:
-                                              items:
-                                                properties:
-                                                  key:
-                                                    type: string
-                                                  operator:
-                                                    type: string
-                                                  values:
-                                                    items:
-                                                      type: string
-                                                    type: array
-                                                    x-kubernetes-list-type: atomic
-                                                required:
-                                                - key
-                                                - operator
-                                                type: object
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            matchFields:
-                                              items:
-                                                properties:
-                                                  key:
-                                                    type: string
-                                                  operator:
-                                                    type: string
-                                                  values:
-                                                    items:
-                                                      type: string
-                                                    type: array
-                                                    x-kubernetes-list-type: atomic
-                                                required:
-                                                - key
-                                                - operator
-                                                type: object
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                          type: object
-                                          x-kubernetes-map-type: atomic
-                                        type: array
-                                        x-kubernetes-list-type: atomic
-                                    required:
-                                    - nodeSelectorTerms
-                                    type: object
-                                    x-kubernetes-map-type: atomic
-                                type: object
-                              podAffinity:
-                                description: Describes pod affinity scheduling rules
-                                  (e.g. co-locate this pod in the same node, zone,
-                                  etc. as some other pod(s)).
-                                properties:
-                                  preferredDuringSchedulingIgnoredDuringExecution:
-                                    items:
-                                      properties:
-                                        podAffinityTerm:
-                                          properties:
-                                            labelSelector:
-                                              properties:
-                                                matchExpressions:
-                                                  items:
-                                                    properties:
-                                                      key:
-                                                        type: string
-                                                      operator:
-                                                        type: string
-                                                      values:
-                                                        items:
-                                                          type: string
-                                                        type: array
-                                                        x-kubernetes-list-type: atomic
-                                                    required:
-                                                    - key
-                                                    - operator
-                                                    type: object
-                                                  type: array
-                                                  x-kubernetes-list-type: atomic
-                                                matchLabels:
-                                                  additionalProperties:
-                                                    type: string
-                                                  type: object
-                                              type: object
-                                              x-kubernetes-map-type: atomic
-                                            matchLabelKeys:
-                                              items:
-                                                type: string
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            mismatchLabelKeys:
-                                              items:
-                                                type: string
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            namespaceSelector:
-                                              properties:
-                                                matchExpressions:
-                                                  items:
-                                                    properties:
-                                                      key:
-                                                        type: string
-                                                      operator:
-                                                        type: string
-                                                      values:
-                                                        items:
-                                                          type: string
-                                                        type: array
-                                                        x-kubernetes-list-type: atomic
-                                                    required:
-                                                    - key
-                                                    - operator
-                                                    type: object
-                                                  type: array
-                                                  x-kubernetes-list-type: atomic
-                                                matchLabels:
-                                                  additionalProperties:
-                                                    type: string
-                                                  type: object
-                                              type: object
-                                              x-kubernetes-map-type: atomic
-                                            namespaces:
-                                              items:
-                                                type: string
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            topologyKey:
-                                              type: string
-                                          required:
-                                          - topologyKey
-                                          type: object
-                                        weight:
-                                          format: int32
-                                          maximum: 2147483647
-                                          minimum: -2147483647
-                                          type: integer
-                                          x-kubernetes-validations:
-                                          - message: must be an integer
-                                            rule: type(self) == int
-                                      required:
-                                      - podAffinityTerm
-                                      - weight
-                                      type: object
-                                    type: array
-                                    x-kubernetes-list-type: atomic
-                                  requiredDuringSchedulingIgnoredDuringExecution:
-                                    items:
-                                      properties:
-                                        labelSelector:
-                                          properties:
-                                            matchExpressions:
-                                              items:
-                                                properties:
-                                                  key:
-                                                    type: string
-                                                  operator:
-                                                    type: string
-                                                  values:
-                                                    items:
-                                                      type: string
-                                                    type: array
-                                                    x-kubernetes-list-type: atomic
-                                                required:
-                                                - key
-                                                - operator
-                                                type: object
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            matchLabels:
-                                              additionalProperties:
-                                                type: string
-                                              type: object
-                                          type: object
-                                          x-kubernetes-map-type: atomic
-                                        matchLabelKeys:
-                                          items:
-                                            type: string
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        mismatchLabelKeys:
-                                          items:
-                                            type: string
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        namespaceSelector:
-                                          properties:
-                                            matchExpressions:
-                                              items:
-                                                properties:
-                                                  key:
-                                                    type: string
-                                                  operator:
-                                                    type: string
-                                                  values:
-                                                    items:
-                                                      type: string
-                                                    type: array
-                                                    x-kubernetes-list-type: atomic
-                                                required:
-                                                - key
-                                                - operator
-                                                type: object
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            matchLabels:
-                                              additionalProperties:
-                                                type: string
-                                              type: object
-                                          type: object
-                                          x-kubernetes-map-type: atomic
-                                        namespaces:
-                                          items:
-                                            type: string
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        topologyKey:
-                                          type: string
-                                      required:
-                                      - topologyKey
-                                      type: object
-                                    type: array
-                                    x-kubernetes-list-type: atomic
-                                type: object
-                              podAntiAffinity:
-                                description: Describes pod anti-affinity scheduling
-                                  rules (e.g. avoid putting this pod in the same node,
-                                  zone, etc. as some other pod(s)).
-                                properties:
-                                  preferredDuringSchedulingIgnoredDuringExecution:
-                                    items:
-                                      properties:
-                                        podAffinityTerm:
-                                          properties:
-                                            labelSelector:
-                                              properties:
-                                                matchExpressions:
-                                                  items:
-                                                    properties:
-                                                      key:
-                                                        type: string
-                                                      operator:
-                                                        type: string
-                                                      values:
-                                                        items:
-                                                          type: string
-                                                        type: array
-                                                        x-kubernetes-list-type: atomic
-                                                    required:
-                                                    - key
-                                                    - operator
-                                                    type: object
-                                                  type: array
-                                                  x-kubernetes-list-type: atomic
-                                                matchLabels:
-                                                  additionalProperties:
-                                                    type: string
-                                                  type: object
-                                              type: object
-                                              x-kubernetes-map-type: atomic
-                                            matchLabelKeys:
-                                              items:
-                                                type: string
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            mismatchLabelKeys:
-                                              items:
-                                                type: string
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            namespaceSelector:
-                                              properties:
-                                                matchExpressions:
-                                                  items:
-                                                    properties:
-                                                      key:
-                                                        type: string
-                                                      operator:
-                                                        type: string
-                                                      values:
-                                                        items:
-                                                          type: string
-                                                        type: array
-                                                        x-kubernetes-list-type: atomic
-                                                    required:
-                                                    - key
-                                                    - operator
-                                                    type: object
-                                                  type: array
-                                                  x-kubernetes-list-type: atomic
-                                                matchLabels:
-                                                  additionalProperties:
-                                                    type: string
-                                                  type: object
-                                              type: object
-                                              x-kubernetes-map-type: atomic
-                                            namespaces:
-                                              items:
-                                                type: string
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            topologyKey:
-                                              type: string
-                                          required:
-                                          - topologyKey
-                                          type: object
-                                        weight:
-                                          format: int32
-                                          maximum: 2147483647
-                                          minimum: -2147483647
-                                          type: integer
-                                          x-kubernetes-validations:
-                                          - message: must be an integer
-                                            rule: type(self) == int
-                                      required:
-                                      - podAffinityTerm
-                                      - weight
-                                      type: object
-                                    type: array
-                                    x-kubernetes-list-type: atomic
-                                  requiredDuringSchedulingIgnoredDuringExecution:
-                                    items:
-                                      properties:
-                                        labelSelector:
-                                          properties:
-                                            matchExpressions:
-                                              items:
-                                                properties:
-                                                  key:
-                                                    type: string
-                                                  operator:
-                                                    type: string
-                                                  values:
-                                                    items:
-                                                      type: string
-                                                    type: array
-                                                    x-kubernetes-list-type: atomic
-                                                required:
-                                                - key
-                                                - operator
-                                                type: object
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            matchLabels:
-                                              additionalProperties:
-                                                type: string
-                                              type: object
-                                          type: object
-                                          x-kubernetes-map-type: atomic
-                                        matchLabelKeys:
-                                          items:
-                                            type: string
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        mismatchLabelKeys:
-                                          items:
-                                            type: string
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        namespaceSelector:
-                                          properties:
-                                            matchExpressions:
-                                              items:
-                                                properties:
-                                                  key:
-                                                    type: string
-                                                  operator:
-                                                    type: string
-                                                  values:
-                                                    items:
-                                                      type: string
-                                                    type: array
-                                                    x-kubernetes-list-type: atomic
-                                                required:
-                                                - key
-                                                - operator
-                                                type: object
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            matchLabels:
-                                              additionalProperties:
-                                                type: string
-                                              type: object
-                                          type: object
-                                          x-kubernetes-map-type: atomic
-                                        namespaces:
-                                          items:
-                                            type: string
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        topologyKey:
-                                          type: string
-                                      required:
-                                      - topologyKey
-                                      type: object
-                                    type: array
-                                    x-kubernetes-list-type: atomic
-                                type: object
-                            type: object
-                          imagePullSecrets:
-                            description: |-
-                              Secrets in the same namespace with credentials for pulling the images. Default: those of
-                              the members.
-                            items:
-                              description: |-
-                                LocalObjectReference contains enough information to let you locate the
-                                referenced object inside the same namespace.
-                              properties:
-                                name:
-                                  default: ""
-                                  description: |-
-                                    Name of the referent.
-                                    This field is effectively required, but due to backwards compatibility is
-                                    allowed to be empty. Instances of this type with an empty value here are
-                                    almost certainly wrong.
-                                    More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
-                                  type: string
-                              type: object
-                              x-kubernetes-map-type: atomic
-                            maxItems: 16
-                            type: array
-                            x-kubernetes-list-map-keys:
-                            - name
-                            x-kubernetes-list-type: map
-                          metadata:
-                            description: |-
-                              Labels and annotations to add to the Jobs and their pods. Keys with a prefix, such as
-                              example.com/team, can grant an identity and belong in `spec.jobs.metadata` of the
-                              EtcdCluster. The exceptions are app.kubernetes.io/version, and the keys that turn off the
-                              sidecars of Istio and Linkerd. Default: those inherited from the EtcdCluster.
-                            properties:
-                              annotations:
-                                additionalProperties:
-                                  type: string
-                                description: 'Annotations to add, at most 64. Default:
-                                  none. The prefix etcd.quorate.dev/ is reserved.'
-                                maxProperties: 64
-                                type: object
-                                x-kubernetes-validations:
-                                - message: spec.bootstrap.from.job.metadata.annotations
-                                    must not set this name, which Quorate or Kubernetes
-                                    sets; choose another key
-                                  messageExpression: '''spec.bootstrap.from.job.metadata.annotations
-                                    must not set %s, which Quorate or Kubernetes sets;
-                                    choose another key''.format([self.filter(k, k
-                                    in [''app.kubernetes.io/name'', ''app.kubernetes.io/component'',
-                                    ''app.kubernetes.io/part-of'', ''app.kubernetes.io/managed-by'',
-                                    ''app.kubernetes.io/created-by'', ''kubectl.kubernetes.io/default-container'',
-                                    ''controller-revision-hash'', ''controller-uid'',
-                                    ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
-                                    || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
-                                    || k.startsWith(''batch.kubernetes.io/''))[0]])'
-                                  rule: '!self.exists(k, k in [''app.kubernetes.io/name'',
-                                    ''app.kubernetes.io/component'', ''app.kubernetes.io/part-of'',
-                                    ''app.kubernetes.io/managed-by'', ''app.kubernetes.io/created-by'',
-                                    ''kubectl.kubernetes.io/default-container'', ''controller-revision-hash'',
-                                    ''controller-uid'', ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
-                                    || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
-                                    || k.startsWith(''batch.kubernetes.io/''))'
-                                - message: spec.bootstrap.from.job.metadata.annotations
-                                    must not set this name, because such a key can
-                                    grant an identity; set it in spec.jobs.metadata
-                                    of the EtcdCluster
-                                  messageExpression: '''spec.bootstrap.from.job.metadata.annotations
-                                    must not set %s, because such a key can grant
-                                    an identity; set it in spec.jobs.metadata of the
-                                    EtcdCluster''.format([self.filter(k, (k.contains(''/'')
-                                    || k == ''aadpodidbinding'') && k != ''app.kubernetes.io/version''
-                                    && !(k == ''linkerd.io/inject'' && self[k] ==
-                                    ''disabled'') && !(k == ''sidecar.istio.io/inject''
-                                    && self[k] == ''false''))[0]])'
-                                  rule: '!self.exists(k, (k.contains(''/'') || k ==
-                                    ''aadpodidbinding'') && k != ''app.kubernetes.io/version''
-                                    && !(k == ''linkerd.io/inject'' && self[k] ==
-                                    ''disabled'') && !(k == ''sidecar.istio.io/inject''
-                                    && self[k] == ''false''))'
-                                - message: spec.bootstrap.from.job.metadata.annotations
-                                    must not set this name, which is no valid key;
-                                    use a name such as team or example.com/team
-                                  messageExpression: '''spec.bootstrap.from.job.metadata.annotations
-                                    must not set %s, which is no valid key; use a
-                                    name such as team or example.com/team''.format([self.filter(k,
-                                    !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))[0]])'
-                                  rule: '!self.exists(k, !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))'
-                              labels:
-                                additionalProperties:
-                                  maxLength: 63
-                                  pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
-                                  type: string
-                                description: |-
-                                  Labels to add, at most 64. Default: none. The prefix etcd.quorate.dev/ is reserved, and so
-                                  are app.kubernetes.io/name, component, part-of and managed-by.
-                                maxProperties: 64
-                                type: object
-                                x-kubernetes-validations:
-                                - message: spec.bootstrap.from.job.metadata.labels
-                                    must not set this name, which Quorate or Kubernetes
-                                    sets; choose another key
-                                  messageExpression: '''spec.bootstrap.from.job.metadata.labels
-                                    must not set %s, which Quorate or Kubernetes sets;
-                                    choose another key''.format([self.filter(k, k
-                                    in [''app.kubernetes.io/name'', ''app.kubernetes.io/component'',
-                                    ''app.kubernetes.io/part-of'', ''app.kubernetes.io/managed-by'',
-                                    ''app.kubernetes.io/created-by'', ''kubectl.kubernetes.io/default-container'',
-                                    ''controller-revision-hash'', ''controller-uid'',
-                                    ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
-                                    || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
-                                    || k.startsWith(''batch.kubernetes.io/''))[0]])'
-                                  rule: '!self.exists(k, k in [''app.kubernetes.io/name'',
-                                    ''app.kubernetes.io/component'', ''app.kubernetes.io/part-of'',
-                                    ''app.kubernetes.io/managed-by'', ''app.kubernetes.io/created-by'',
-                                    ''kubectl.kubernetes.io/default-container'', ''controller-revision-hash'',
-                                    ''controller-uid'', ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
-                                    || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
-                                    || k.startsWith(''batch.kubernetes.io/''))'
-                                - message: spec.bootstrap.from.job.metadata.labels
-                                    must not set this name, because such a key can
-                                    grant an identity; set it in spec.jobs.metadata
-                                    of the EtcdCluster
-                                  messageExpression: '''spec.bootstrap.from.job.metadata.labels
-                                    must not set %s, because such a key can grant
-                                    an identity; set it in spec.jobs.metadata of the
-                                    EtcdCluster''.format([self.filter(k, (k.contains(''/'')
-                                    || k == ''aadpodidbinding'') && k != ''app.kubernetes.io/version''
-                                    && !(k == ''linkerd.io/inject'' && self[k] ==
-                                    ''disabled'') && !(k == ''sidecar.istio.io/inject''
-                                    && self[k] == ''false''))[0]])'
-                                  rule: '!self.exists(k, (k.contains(''/'') || k ==
-                                    ''aadpodidbinding'') && k != ''app.kubernetes.io/version''
-                                    && !(k == ''linkerd.io/inject'' && self[k] ==
-                                    ''disabled'') && !(k == ''sidecar.istio.io/inject''
-                                    && self[k] == ''false''))'
-                                - message: spec.bootstrap.from.job.metadata.labels
-                                    must not set this name, which is no valid key;
-                                    use a name such as team or example.com/team
-                                  messageExpression: '''spec.bootstrap.from.job.metadata.labels
-                                    must not set %s, which is no valid key; use a
-                                    name such as team or example.com/team''.format([self.filter(k,
-                                    !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))[0]])'
-                                  rule: '!self.exists(k, !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))'
-                            type: object
-                          nodeSelector:
-                            additionalProperties:
-                              maxLength: 63
-                              pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
-                              type: string
-                            description: |-
-                              Labels that a node must have for the pods to run on it. Default: those of the members,
-                              unless `affinity` is set.
-                            maxProperties: 32
-                            type: object
-                          priorityClassName:
-                            description: |-
-                              Name of the PriorityClass of the pods. Default: that of the Kubernetes cluster, not that
-                              of the members. Names that start with system- are not allowed.
-                            maxLength: 253
-                            pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
-                            type: string
-                            x-kubernetes-validations:
-                            - message: job.priorityClassName must not be a system
-                                class, with which a Job could preempt the members
-                                and almost any other pod; choose another class, or
-                                remove it
-                              rule: '!self.startsWith(''system-'')'
-                          resources:
-                            description: |-
-                              CPU and memory of each container. Default: requests of 100m CPU and 128Mi
-                              memory, and no limits.
-                            properties:
-                              limits:
-                                additionalProperties:
-                                  anyOf:
-                                  - type: integer
-                                  - type: string
-                                  maxLength: 32
-                                  maximum: 9007199254740991
-                                  minimum: 0
-                                  pattern: ^[0-9]{1,19}(\.[0-9]{1,9})?(n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
-                                  x-kubernetes-int-or-string: true
-                                description: |-
-                                  Limits describes the maximum amount of compute resources allowed.
-                                  More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
-                                type: object
-                                x-kubernetes-validations:
-                                - message: 'memory must be at least 16Mi: 512 means
-                                    bytes, and 512m thousandths of a byte; use Mi
-                                    or Gi, such as 512Mi'
-                                  rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
-                                    || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
-                                    q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''16Mi''))
-                                    >= 0)'
-                                - message: 'ephemeral-storage must be at least 1Mi:
-                                    512 means bytes, and 512m thousandths of a byte;
-                                    use Mi or Gi, such as 512Mi'
-                                  rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
-                                    || !isQuantity(string(self[''ephemeral-storage'']))
-                                    || [quantity(string(self[''ephemeral-storage'']))].all(q,
-                                    q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
-                                    >= 0)'
-                              requests:
-                                additionalProperties:
-                                  anyOf:
-                                  - type: integer
-                                  - type: string
-                                  maxLength: 32
-                                  maximum: 9007199254740991
-                                  minimum: 0
-                                  pattern: ^[0-9]{1,19}(\.[0-9]{1,9})?(n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
-                                  x-kubernetes-int-or-string: true
-                                description: |-
-                                  Requests describes the minimum amount of compute resources required.
-                                  If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
-                                  otherwise to an implementation-defined value. Requests cannot exceed Limits.
-                                  More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
-                                type: object
-                                x-kubernetes-validations:
-                                - message: 'memory must be at least 1Mi: 512 means
-                                    bytes, and 512m thousandths of a byte; use Mi
-                                    or Gi, such as 512Mi'
-                                  rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
-                                    || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
-                                    q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
-                                    >= 0)'
-                                - message: 'ephemeral-storage must be at least 1Mi:
-                                    512 means bytes, and 512m thousandths of a byte;
-                                    use Mi or Gi, such as 512Mi'
-                                  rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
-                                    || !isQuantity(string(self[''ephemeral-storage'']))
-                                    || [quantity(string(self[''ephemeral-storage'']))].all(q,
-                                    q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
-                                    >= 0)'
-                            type: object
-                          schedulerName:
-                            description: 'Name of the scheduler that places the pods.
-                              Default: that of the members.'
-                            maxLength: 253
-                            pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
-                            type: string
-                          securityContext:
-                            description: |-
-                              User, group and fsGroup of the pods. Without `runAsUser`, the platform chooses them.
-                              Profiles, SELinux options and supplemental groups always come from the members.
-                              Default: the security context of the members.
-                            properties:
-                              fsGroup:
-                                description: |-
-                                  A special supplemental group that applies to all containers in a pod.
-                                  Some volume types allow the Kubelet to change the ownership of that volume
-                                  to be owned by the pod:
-
-                                  1. The owning GID will be the FSGroup
-                                  2. The setgid bit is set (new files created in the volume will be owned by FSGroup)
-                                  3. The permission bits are OR'd with rw-rw----
-
-                                  If unset, the Kubelet will not modify the ownership and permissions of any volume.
-                                  Note that this field cannot be set when spec.os.name is windows.
-                                format: int64
-                                maximum: 9007199254740991
-                                minimum: -9007199254740991
-                                type: integer
-                                x-kubernetes-validations:
-                                - message: must be an integer
-                                  rule: type(self) == int
-                              fsGroupChangePolicy:
-                                description: |-
-                                  fsGroupChangePolicy defines behavior of changing ownership and permission of the volume
-                                  before being exposed inside Pod. This field will only apply to
-                                  volume types which support fsGroup based ownership(and permissions).
-                                  It will have no effect on ephemeral volume types such as: secret, configmaps
-                                  and emptydir.
-                                  Valid values are "OnRootMismatch" and "Always". If not specified, "Always" is used.
-                                  Note that this field cannot be set when spec.os.name is windows.
-                                type: string
-                              runAsGroup:
-                                description: |-
-                                  The GID to run the entrypoint of the container process.
-                                  Uses runtime default if unset.
-                                  May also be set in SecurityContext.  If set in both SecurityContext and
-                                  PodSecurityContext, the value specified in SecurityContext takes precedence
-                                  for that container.
-                                  Note that this field cannot be set when spec.os.name is windows.
-                                format: int64
-                                maximum: 9007199254740991
-                                minimum: -9007199254740991
-                                type: integer
-                                x-kubernetes-validations:
-                                - message: must be an integer
-                                  rule: type(self) == int
-                              runAsNonRoot:
-                                description: |-
-                                  Indicates that the container must run as a non-root user.
-                                  If true, the Kubelet will validate the image at runtime to ensure that it
-                                  does not run as UID 0 (root) and fail to start the container if it does.
-                                  If unset or false, no such validation will be performed.
-                                  May also be set in SecurityContext.  If set in both SecurityContext and
-                                  PodSecurityContext, the value specified in SecurityContext takes precedence.
-                                type: boolean
-                              runAsUser:
-                                description: |-
-                                  The UID to run the entrypoint of the container process.
-                                  Defaults to user specified in image metadata if unspecified.
-                                  May also be set in SecurityContext.  If set in both SecurityContext and
-                                  PodSecurityContext, the value specified in SecurityContext takes precedence
-                                  for that container.
-                                  Note that this field cannot be set when spec.os.name is windows.
-                                format: int64
-                                maximum: 9007199254740991
-                                minimum: -9007199254740991
-                                type: integer
-                                x-kubernetes-validations:
-                                - message: must be an integer
-                                  rule: type(self) == int
-                              seccompProfile:
-                                description: |-
-                                  The seccomp options to use by the containers in this pod.
-                                  Note that this field cannot be set when spec.os.name is windows.
-                                properties:
-                                  localhostProfile:
-                                    type: string
-                                  type:
-                                    type: string
-                                required:
-                                - type
-                                type: object
-                            type: object
-                            x-kubernetes-validations:
-                            - message: 'job.securityContext must not ask for root:
-                                runAsUser, runAsGroup and fsGroup must be above 0,
-                                and runAsNonRoot must not be false; correct or remove
-                                them'
-                              rule: (!has(self.runAsNonRoot) || self.runAsNonRoot)
-                                && (!has(self.runAsUser) || self.runAsUser > 0) &&
-                                (!has(self.runAsGroup) || self.runAsGroup > 0) &&
-                                (!has(self.fsGroup) || self.fsGroup > 0)
-                            - fieldPath: .seccompProfile
-                              message: job.securityContext.seccompProfile.type must
-                                be RuntimeDefault, because only the EtcdCluster can
-                                choose another profile; remove it
-                              rule: '!has(self.seccompProfile) || self.seccompProfile.type
-                                == ''RuntimeDefault'''
-                          tolerations:
-                            description: 'Tolerations to add to those of the members.
-                              Default: none.'
-                            items:
-                              description: |-
-                                The pod this Toleration is attached to tolerates any taint that matches
-                                the triple <key,value,effect> using the matching operator <operator>.
-                              properties:
-                                effect:
-                                  description: |-
-                                    Effect indicates the taint effect to match. Empty means match all taint effects.
-                                    When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
-                                  type: string
-                                key:
-                                  description: |-
-                                    Key is the taint key that the toleration applies to. Empty means match all taint keys.
-                                    If the key is empty, operator must be Exists; this combination means to match all values and all keys.
-                                  type: string
-                                operator:
-                                  description: |-
-                                    Operator represents a key's relationship to the value.
-                                    Valid operators are Exists, Equal, Lt, and Gt. Defaults to Equal.
-                                    Exists is equivalent to wildcard for value, so that a pod can
-                                    tolerate all taints of a particular category.
-                                    Lt and Gt perform numeric comparisons (requires feature gate TaintTolerationComparisonOperators).
-                                  type: string
-                                tolerationSeconds:
-                                  description: |-
-                                    TolerationSeconds represents the period of time the toleration (which must be
-                                    of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default,
-                                    it is not set, which means tolerate the taint forever (do not evict). Zero and
-                                    negative values will be treated as 0 (evict immediately) by the system.
-                                  format: int64
-                                  maximum: 9007199254740991
-                                  minimum: -9007199254740991
-                                  type: integer
-                                  x-kubernetes-validations:
-                                  - message: must be an integer
-                                    rule: type(self) == int
-                                value:
-                                  description: |-
-                                    Value is the taint value the toleration matches to.
-                                    If the operator is Exists, the value should be empty, otherwise just a regular string.
-                                  type: string
-                              type: object
-                            maxItems: 64
-                            type: array
-                            x-kubernetes-list-type: atomic
-                        type: object
                       replaces:
                         description: |-
                           If Quorate runs the source: the ID of its timeline, and of those that it superseded. A
@@ -1033,6 +174,856 @@ spec:
                     - Fail
                     - StartEmpty
                     type: string
+                  job:
+                    description: |-
+                      Settings of the pod that delivers the data of `restore` or `from`. Default: for a backup,
+                      `spec.job` of its EtcdBackup, then that of its store; otherwise the settings of the members.
+                    properties:
+                      affinity:
+                        description: |-
+                          Affinity of the pods; `{}` allows every node. Default: the node affinity of the members,
+                          unless `nodeSelector` is set.
+                        properties:
+                          nodeAffinity:
+                            description: Describes node affinity scheduling rules
+                              for the pod.
+                            properties:
+                              preferredDuringSchedulingIgnoredDuringExecution:
+                                items:
+                                  properties:
+                                    preference:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        matchFields:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                    weight:
+                                      format: int32
+                                      maximum: 2147483647
+                                      minimum: -2147483647
+                                      type: integer
+                                      x-kubernetes-validations:
+                                      - message: must be an integer
+                                        rule: type(self) == int
+                                  required:
+                                  - preference
+                                  - weight
+                                  type: object
+                                type: array
+                                x-kubernetes-list-type: atomic
+                              requiredDuringSchedulingIgnoredDuringExecution:
+                                properties:
+                                  nodeSelectorTerms:
+                                    items:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        matchFields:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - nodeSelectorTerms
+                                type: object
+                                x-kubernetes-map-type: atomic
+                            type: object
+                          podAffinity:
+                            description: Describes pod affinity scheduling rules (e.g.
+                              co-locate this pod in the same node, zone, etc. as some
+                              other pod(s)).
+                            properties:
+                              preferredDuringSchedulingIgnoredDuringExecution:
+                                items:
+                                  properties:
+                                    podAffinityTerm:
+                                      properties:
+                                        labelSelector:
+                                          properties:
+                                            matchExpressions:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                  operator:
+                                                    type: string
+                                                  values:
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                    x-kubernetes-list-type: atomic
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                              x-kubernetes-list-type: atomic
+                                            matchLabels:
+                                              additionalProperties:
+                                                type: string
+                                              type: object
+                                          type: object
+                                          x-kubernetes-map-type: atomic
+                                        matchLabelKeys:
+                                          items:
+                                            type: string
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        mismatchLabelKeys:
+                                          items:
+                                            type: string
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        namespaceSelector:
+                                          properties:
+                                            matchExpressions:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                  operator:
+                                                    type: string
+                                                  values:
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                    x-kubernetes-list-type: atomic
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                              x-kubernetes-list-type: atomic
+                                            matchLabels:
+                                              additionalProperties:
+                                                type: string
+                                              type: object
+                                          type: object
+                                          x-kubernetes-map-type: atomic
+                                        namespaces:
+                                          items:
+                                            type: string
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        topologyKey:
+                                          type: string
+                                      required:
+                                      - topologyKey
+                                      type: object
+                                    weight:
+                                      format: int32
+                                      maximum: 2147483647
+                                      minimum: -2147483647
+                                      type: integer
+                                      x-kubernetes-validations:
+                                      - message: must be an integer
+                                        rule: type(self) == int
+                                  required:
+                                  - podAffinityTerm
+                                  - weight
+                                  type: object
+                                type: array
+                                x-kubernetes-list-type: atomic
+                              requiredDuringSchedulingIgnoredDuringExecution:
+                                items:
+                                  properties:
+                                    labelSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: string
+                                          type: object
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                    matchLabelKeys:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    mismatchLabelKeys:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    namespaceSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: string
+                                          type: object
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                    namespaces:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    topologyKey:
+                                      type: string
+                                  required:
+                                  - topologyKey
+                                  type: object
+                                type: array
+                                x-kubernetes-list-type: atomic
+                            type: object
+                          podAntiAffinity:
+                            description: Describes pod anti-affinity scheduling rules
+                              (e.g. avoid putting this pod in the same node, zone,
+                              etc. as some other pod(s)).
+                            properties:
+                              preferredDuringSchedulingIgnoredDuringExecution:
+                                items:
+                                  properties:
+                                    podAffinityTerm:
+                                      properties:
+                                        labelSelector:
+                                          properties:
+                                            matchExpressions:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                  operator:
+                                                    type: string
+                                                  values:
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                    x-kubernetes-list-type: atomic
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                              x-kubernetes-list-type: atomic
+                                            matchLabels:
+                                              additionalProperties:
+                                                type: string
+                                              type: object
+                                          type: object
+                                          x-kubernetes-map-type: atomic
+                                        matchLabelKeys:
+                                          items:
+                                            type: string
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        mismatchLabelKeys:
+                                          items:
+                                            type: string
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        namespaceSelector:
+                                          properties:
+                                            matchExpressions:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                  operator:
+                                                    type: string
+                                                  values:
+                                                    items:
+                                                      type: string
+                                                    type: array
+                                                    x-kubernetes-list-type: atomic
+                                                required:
+                                                - key
+                                                - operator
+                                                type: object
+                                              type: array
+                                              x-kubernetes-list-type: atomic
+                                            matchLabels:
+                                              additionalProperties:
+                                                type: string
+                                              type: object
+                                          type: object
+                                          x-kubernetes-map-type: atomic
+                                        namespaces:
+                                          items:
+                                            type: string
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        topologyKey:
+                                          type: string
+                                      required:
+                                      - topologyKey
+                                      type: object
+                                    weight:
+                                      format: int32
+                                      maximum: 2147483647
+                                      minimum: -2147483647
+                                      type: integer
+                                      x-kubernetes-validations:
+                                      - message: must be an integer
+                                        rule: type(self) == int
+                                  required:
+                                  - podAffinityTerm
+                                  - weight
+                                  type: object
+                                type: array
+                                x-kubernetes-list-type: atomic
+                              requiredDuringSchedulingIgnoredDuringExecution:
+                                items:
+                                  properties:
+                                    labelSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: string
+                                          type: object
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                    matchLabelKeys:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    mismatchLabelKeys:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    namespaceSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: string
+                                          type: object
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                    namespaces:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    topologyKey:
+                                      type: string
+                                  required:
+                                  - topologyKey
+                                  type: object
+                                type: array
+                                x-kubernetes-list-type: atomic
+                            type: object
+                        type: object
+                      imagePullSecrets:
+                        description: |-
+                          Secrets in the same namespace with credentials for pulling the images. Default: those of
+                          the members.
+                        items:
+                          description: |-
+                            LocalObjectReference contains enough information to let you locate the
+                            referenced object inside the same namespace.
+                          properties:
+                            name:
+                              default: ""
+                              description: |-
+                                Name of the referent.
+                                This field is effectively required, but due to backwards compatibility is
+                                allowed to be empty. Instances of this type with an empty value here are
+                                almost certainly wrong.
+                                More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                              type: string
+                          type: object
+                          x-kubernetes-map-type: atomic
+                        maxItems: 16
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                      metadata:
+                        description: |-
+                          Labels and annotations to add to the Jobs and their pods. Keys with a prefix, such as
+                          example.com/team, can grant an identity and belong in `spec.jobs.metadata` of the
+                          EtcdCluster. The exceptions are app.kubernetes.io/version, and the keys that turn off the
+                          sidecars of Istio and Linkerd. Default: those inherited from the EtcdCluster.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: 'Annotations to add, at most 64. Default:
+                              none. The prefix etcd.quorate.dev/ is reserved.'
+                            maxProperties: 64
+                            type: object
+                            x-kubernetes-validations:
+                            - message: spec.bootstrap.job.metadata.annotations must
+                                not set this name, which Quorate or Kubernetes sets;
+                                choose another key
+                              messageExpression: '''spec.bootstrap.job.metadata.annotations
+                                must not set %s, which Quorate or Kubernetes sets;
+                                choose another key''.format([self.filter(k, k in [''app.kubernetes.io/name'',
+                                ''app.kubernetes.io/component'', ''app.kubernetes.io/part-of'',
+                                ''app.kubernetes.io/managed-by'', ''app.kubernetes.io/created-by'',
+                                ''kubectl.kubernetes.io/default-container'', ''controller-revision-hash'',
+                                ''controller-uid'', ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
+                                || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
+                                || k.startsWith(''batch.kubernetes.io/''))[0]])'
+                              rule: '!self.exists(k, k in [''app.kubernetes.io/name'',
+                                ''app.kubernetes.io/component'', ''app.kubernetes.io/part-of'',
+                                ''app.kubernetes.io/managed-by'', ''app.kubernetes.io/created-by'',
+                                ''kubectl.kubernetes.io/default-container'', ''controller-revision-hash'',
+                                ''controller-uid'', ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
+                                || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
+                                || k.startsWith(''batch.kubernetes.io/''))'
+                            - message: spec.bootstrap.job.metadata.annotations must
+                                not set this name, because such a key can grant an
+                                identity; set it in spec.jobs.metadata of the EtcdCluster
+                              messageExpression: '''spec.bootstrap.job.metadata.annotations
+                                must not set %s, because such a key can grant an identity;
+                                set it in spec.jobs.metadata of the EtcdCluster''.format([self.filter(k,
+                                (k.contains(''/'') || k == ''aadpodidbinding'') &&
+                                k != ''app.kubernetes.io/version'' && !(k == ''linkerd.io/inject''
+                                && self[k] == ''disabled'') && !(k == ''sidecar.istio.io/inject''
+                                && self[k] == ''false''))[0]])'
+                              rule: '!self.exists(k, (k.contains(''/'') || k == ''aadpodidbinding'')
+                                && k != ''app.kubernetes.io/version'' && !(k == ''linkerd.io/inject''
+                                && self[k] == ''disabled'') && !(k == ''sidecar.istio.io/inject''
+                                && self[k] == ''false''))'
+                            - message: spec.bootstrap.job.metadata.annotations must
+                                not set this name, which is no valid key; use a name
+                                such as team or example.com/team
+                              messageExpression: '''spec.bootstrap.job.metadata.annotations
+                                must not set %s, which is no valid key; use a name
+                                such as team or example.com/team''.format([self.filter(k,
+                                !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))[0]])'
+                              rule: '!self.exists(k, !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))'
+                          labels:
+                            additionalProperties:
+                              maxLength: 63
+                              pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                              type: string
+                            description: |-
+                              Labels to add, at most 64. Default: none. The prefix etcd.quorate.dev/ is reserved, and so
+                              are app.kubernetes.io/name, component, part-of and managed-by.
+                            maxProperties: 64
+                            type: object
+                            x-kubernetes-validations:
+                            - message: spec.bootstrap.job.metadata.labels must not
+                                set this name, which Quorate or Kubernetes sets; choose
+                                another key
+                              messageExpression: '''spec.bootstrap.job.metadata.labels
+                                must not set %s, which Quorate or Kubernetes sets;
+                                choose another key''.format([self.filter(k, k in [''app.kubernetes.io/name'',
+                                ''app.kubernetes.io/component'', ''app.kubernetes.io/part-of'',
+                                ''app.kubernetes.io/managed-by'', ''app.kubernetes.io/created-by'',
+                                ''kubectl.kubernetes.io/default-container'', ''controller-revision-hash'',
+                                ''controller-uid'', ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
+                                || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
+                                || k.startsWith(''batch.kubernetes.io/''))[0]])'
+                              rule: '!self.exists(k, k in [''app.kubernetes.io/name'',
+                                ''app.kubernetes.io/component'', ''app.kubernetes.io/part-of'',
+                                ''app.kubernetes.io/managed-by'', ''app.kubernetes.io/created-by'',
+                                ''kubectl.kubernetes.io/default-container'', ''controller-revision-hash'',
+                                ''controller-uid'', ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
+                                || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
+                                || k.startsWith(''batch.kubernetes.io/''))'
+                            - message: spec.bootstrap.job.metadata.labels must not
+                                set this name, because such a key can grant an identity;
+                                set it in spec.jobs.metadata of the EtcdCluster
+                              messageExpression: '''spec.bootstrap.job.metadata.labels
+                                must not set %s, because such a key can grant an identity;
+                                set it in spec.jobs.metadata of the EtcdCluster''.format([self.filter(k,
+                                (k.contains(''/'') || k == ''aadpodidbinding'') &&
+                                k != ''app.kubernetes.io/version'' && !(k == ''linkerd.io/inject''
+                                && self[k] == ''disabled'') && !(k == ''sidecar.istio.io/inject''
+                                && self[k] == ''false''))[0]])'
+                              rule: '!self.exists(k, (k.contains(''/'') || k == ''aadpodidbinding'')
+                                && k != ''app.kubernetes.io/version'' && !(k == ''linkerd.io/inject''
+                                && self[k] == ''disabled'') && !(k == ''sidecar.istio.io/inject''
+                                && self[k] == ''false''))'
+                            - message: spec.bootstrap.job.metadata.labels must not
+                                set this name, which is no valid key; use a name such
+                                as team or example.com/team
+                              messageExpression: '''spec.bootstrap.job.metadata.labels
+                                must not set %s, which is no valid key; use a name
+                                such as team or example.com/team''.format([self.filter(k,
+                                !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))[0]])'
+                              rule: '!self.exists(k, !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))'
+                        type: object
+                      nodeSelector:
+                        additionalProperties:
+                          maxLength: 63
+                          pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                          type: string
+                        description: |-
+                          Labels that a node must have for the pods to run on it. Default: those of the members,
+                          unless `affinity` is set.
+                        maxProperties: 32
+                        type: object
+                      priorityClassName:
+                        description: |-
+                          Name of the PriorityClass of the pods. Default: that of the Kubernetes cluster, not that
+                          of the members. Names that start with system- are not allowed.
+                        maxLength: 253
+                        pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: job.priorityClassName must not be a system class,
+                            with which a Job could preempt the members and almost
+                            any other pod; choose another class, or remove it
+                          rule: '!self.startsWith(''system-'')'
+                      resources:
+                        description: |-
+                          CPU and memory of each container. Default: requests of 100m CPU and 128Mi
+                          memory, and no limits.
+                        properties:
+                          limits:
+                            additionalProperties:
+                              anyOf:
+                              - type: integer
+                              - type: string
+                              maxLength: 32
+                              maximum: 9007199254740991
+                              minimum: 0
+                              pattern: ^[0-9]{1,19}(\.[0-9]{1,9})?(n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                              x-kubernetes-int-or-string: true
+                            description: |-
+                              Limits describes the maximum amount of compute resources allowed.
+                              More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                            type: object
+                            x-kubernetes-validations:
+                            - message: 'memory must be at least 16Mi: 512 means bytes,
+                                and 512m thousandths of a byte; use Mi or Gi, such
+                                as 512Mi'
+                              rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
+                                || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
+                                q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''16Mi''))
+                                >= 0)'
+                            - message: 'ephemeral-storage must be at least 1Mi: 512
+                                means bytes, and 512m thousandths of a byte; use Mi
+                                or Gi, such as 512Mi'
+                              rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
+                                || !isQuantity(string(self[''ephemeral-storage'']))
+                                || [quantity(string(self[''ephemeral-storage'']))].all(q,
+                                q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
+                                >= 0)'
+                          requests:
+                            additionalProperties:
+                              anyOf:
+                              - type: integer
+                              - type: string
+                              maxLength: 32
+                              maximum: 9007199254740991
+                              minimum: 0
+                              pattern: ^[0-9]{1,19}(\.[0-9]{1,9})?(n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                              x-kubernetes-int-or-string: true
+                            description: |-
+                              Requests describes the minimum amount of compute resources required.
+                              If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
+                              otherwise to an implementation-defined value. Requests cannot exceed Limits.
+                              More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                            type: object
+                            x-kubernetes-validations:
+                            - message: 'memory must be at least 1Mi: 512 means bytes,
+                                and 512m thousandths of a byte; use Mi or Gi, such
+                                as 512Mi'
+                              rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
+                                || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
+                                q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
+                                >= 0)'
+                            - message: 'ephemeral-storage must be at least 1Mi: 512
+                                means bytes, and 512m thousandths of a byte; use Mi
+                                or Gi, such as 512Mi'
+                              rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
+                                || !isQuantity(string(self[''ephemeral-storage'']))
+                                || [quantity(string(self[''ephemeral-storage'']))].all(q,
+                                q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
+                                >= 0)'
+                        type: object
+                      schedulerName:
+                        description: 'Name of the scheduler that places the pods.
+                          Default: that of the members.'
+                        maxLength: 253
+                        pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
+                        type: string
+                      securityContext:
+                        description: |-
+                          User, group and fsGroup of the pods. Without `runAsUser`, the platform chooses them.
+                          Profiles, SELinux options and supplemental groups always come from the members.
+                          Default: the security context of the members.
+                        properties:
+                          fsGroup:
+                            description: |-
+                              A special supplemental group that applies to all containers in a pod.
+                              Some volume types allow the Kubelet to change the ownership of that volume
+                              to be owned by the pod:
+
+                              1. The owning GID will be the FSGroup
+                              2. The setgid bit is set (new files created in the volume will be owned by FSGroup)
+                              3. The permission bits are OR'd with rw-rw----
+
+                              If unset, the Kubelet will not modify the ownership and permissions of any volume.
+                              Note that this field cannot be set when spec.os.name is windows.
+                            format: int64
+                            maximum: 9007199254740991
+                            minimum: -9007199254740991
+                            type: integer
+                            x-kubernetes-validations:
+                            - message: must be an integer
+                              rule: type(self) == int
+                          fsGroupChangePolicy:
+                            description: |-
+                              fsGroupChangePolicy defines behavior of changing ownership and permission of the volume
+                              before being exposed inside Pod. This field will only apply to
+                              volume types which support fsGroup based ownership(and permissions).
+                              It will have no effect on ephemeral volume types such as: secret, configmaps
+                              and emptydir.
+                              Valid values are "OnRootMismatch" and "Always". If not specified, "Always" is used.
+                              Note that this field cannot be set when spec.os.name is windows.
+                            type: string
+                          runAsGroup:
+                            description: |-
+                              The GID to run the entrypoint of the container process.
+                              Uses runtime default if unset.
+                              May also be set in SecurityContext.  If set in both SecurityContext and
+                              PodSecurityContext, the value specified in SecurityContext takes precedence
+                              for that container.
+                              Note that this field cannot be set when spec.os.name is windows.
+                            format: int64
+                            maximum: 9007199254740991
+                            minimum: -9007199254740991
+                            type: integer
+                            x-kubernetes-validations:
+                            - message: must be an integer
+                              rule: type(self) == int
+                          runAsNonRoot:
+                            description: |-
+                              Indicates that the container must run as a non-root user.
+                              If true, the Kubelet will validate the image at runtime to ensure that it
+                              does not run as UID 0 (root) and fail to start the container if it does.
+                              If unset or false, no such validation will be performed.
+                              May also be set in SecurityContext.  If set in both SecurityContext and
+                              PodSecurityContext, the value specified in SecurityContext takes precedence.
+                            type: boolean
+                          runAsUser:
+                            description: |-
+                              The UID to run the entrypoint of the container process.
+                              Defaults to user specified in image metadata if unspecified.
+                              May also be set in SecurityContext.  If set in both SecurityContext and
+                              PodSecurityContext, the value specified in SecurityContext takes precedence
+                              for that container.
+                              Note that this field cannot be set when spec.os.name is windows.
+                            format: int64
+                            maximum: 9007199254740991
+                            minimum: -9007199254740991
+                            type: integer
+                            x-kubernetes-validations:
+                            - message: must be an integer
+                              rule: type(self) == int
+                          seccompProfile:
+                            description: |-
+                              The seccomp options to use by the containers in this pod.
+                              Note that this field cannot be set when spec.os.name is windows.
+                            properties:
+                              localhostProfile:
+                                type: string
+                              type:
+                                type: string
+                            required:
+                            - type
+                            type: object
+                        type: object
+                        x-kubernetes-validations:
+                        - message: 'job.securityContext must not ask for root: runAsUser,
+                            runAsGroup and fsGroup must be above 0, and runAsNonRoot
+                            must not be false; correct or remove them'
+                          rule: (!has(self.runAsNonRoot) || self.runAsNonRoot) &&
+                            (!has(self.runAsUser) || self.runAsUser > 0) && (!has(self.runAsGroup)
+                            || self.runAsGroup > 0) && (!has(self.fsGroup) || self.fsGroup
+                            > 0)
+                        - fieldPath: .seccompProfile
+                          message: job.securityContext.seccompProfile.type must be
+                            RuntimeDefault, because only the EtcdCluster can choose
+                            another profile; remove it
+                          rule: '!has(self.seccompProfile) || self.seccompProfile.type
+                            == ''RuntimeDefault'''
+                      tolerations:
+                        description: 'Tolerations to add to those of the members.
+                          Default: none.'
+                        items:
+                          description: |-
+                            The pod this Toleration is attached to tolerates any taint that matches
+                            the triple <key,value,effect> using the matching operator <operator>.
+                          properties:
+                            effect:
+                              description: |-
+                                Effect indicates the taint effect to match. Empty means match all taint effects.
+                                When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
+                              type: string
+                            key:
+                              description: |-
+                                Key is the taint key that the toleration applies to. Empty means match all taint keys.
+                                If the key is empty, operator must be Exists; this combination means to match all values and all keys.
+                              type: string
+                            operator:
+                              description: |-
+                                Operator represents a key's relationship to the value.
+                                Valid operators are Exists, Equal, Lt, and Gt. Defaults to Equal.
+                                Exists is equivalent to wildcard for value, so that a pod can
+                                tolerate all taints of a particular category.
+                                Lt and Gt perform numeric comparisons (requires feature gate TaintTolerationComparisonOperators).
+                              type: string
+                            tolerationSeconds:
+                              description: |-
+                                TolerationSeconds represents the period of time the toleration (which must be
+                                of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default,
+                                it is not set, which means tolerate the taint forever (do not evict). Zero and
+                                negative values will be treated as 0 (evict immediately) by the system.
+                              format: int64
+                              maximum: 9007199254740991
+                              minimum: -9007199254740991
+                              type: integer
+                              x-kubernetes-validations:
+                              - message: must be an integer
+                                rule: type(self) == int
+                            value:
+                              description: |-
+                                Value is the taint value the toleration matches to.
+                                If the operator is Exists, the value should be empty, otherwise just a regular string.
+                              type: string
+                          type: object
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-type: atomic
+                    type: object
                   restore:
                     description: |-
                       Start the cluster from a backup; `{}` is its newest one in `spec.storeName`.
@@ -1104,867 +1095,6 @@ spec:
                         maxLength: 255
                         pattern: ^[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+)*$
                         type: string
-                      job:
-                        description: |-
-                          Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup, then
-                          that of the store, then the cluster's settings. In an EtcdRestore, this is the only field
-                          here that you can change; then delete the existing Job, and Quorate recreates it.
-                        properties:
-                          affinity:
-                            description: |-
-                              Affinity of the pods; `{}` allows every node. Default: the node affinity of the members,
-                              unless `nodeSelector` is set.
-                            properties:
-                              nodeAffinity:
-                                description: Describes node affinity scheduling rules
-                                  for the pod.
-                                properties:
-                                  preferredDuringSchedulingIgnoredDuringExecution:
-                                    items:
-                                      properties:
-                                        preference:
-                                          properties:
-                                            matchExpressions:
-                                              items:
-                                                properties:
-                                                  key:
-                                                    type: string
-                                                  operator:
-                                                    type: string
-                                                  values:
-                                                    items:
-                                                      type: string
-                                                    type: array
-                                                    x-kubernetes-list-type: atomic
-                                                required:
-                                                - key
-                                                - operator
-                                                type: object
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            matchFields:
-                                              items:
-                                                properties:
-                                                  key:
-                                                    type: string
-                                                  operator:
-                                                    type: string
-                                                  values:
-                                                    items:
-                                                      type: string
-                                                    type: array
-                                                    x-kubernetes-list-type: atomic
-                                                required:
-                                                - key
-                                                - operator
-                                                type: object
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                          type: object
-                                          x-kubernetes-map-type: atomic
-                                        weight:
-                                          format: int32
-                                          maximum: 2147483647
-                                          minimum: -2147483647
-                                          type: integer
-                                          x-kubernetes-validations:
-                                          - message: must be an integer
-                                            rule: type(self) == int
-                                      required:
-                                      - preference
-                                      - weight
-                                      type: object
-                                    type: array
-                                    x-kubernetes-list-type: atomic
-                                  requiredDuringSchedulingIgnoredDuringExecution:
-                                    properties:
-                                      nodeSelectorTerms:
-                                        items:
-                                          properties:
-                                            matchExpressions:
-                                              items:
-                                                properties:
-                                                  key:
-                                                    type: string
-                                                  operator:
-                                                    type: string
-                                                  values:
-                                                    items:
-                                                      type: string
-                                                    type: array
-                                                    x-kubernetes-list-type: atomic
-                                                required:
-                                                - key
-                                                - operator
-                                                type: object
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            matchFields:
-                                              items:
-                                                properties:
-                                                  key:
-                                                    type: string
-                                                  operator:
-                                                    type: string
-                                                  values:
-                                                    items:
-                                                      type: string
-                                                    type: array
-                                                    x-kubernetes-list-type: atomic
-                                                required:
-                                                - key
-                                                - operator
-                                                type: object
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                          type: object
-                                          x-kubernetes-map-type: atomic
-                                        type: array
-                                        x-kubernetes-list-type: atomic
-                                    required:
-                                    - nodeSelectorTerms
-                                    type: object
-                                    x-kubernetes-map-type: atomic
-                                type: object
-                              podAffinity:
-                                description: Describes pod affinity scheduling rules
-                                  (e.g. co-locate this pod in the same node, zone,
-                                  etc. as some other pod(s)).
-                                properties:
-                                  preferredDuringSchedulingIgnoredDuringExecution:
-                                    items:
-                                      properties:
-                                        podAffinityTerm:
-                                          properties:
-                                            labelSelector:
-                                              properties:
-                                                matchExpressions:
-                                                  items:
-                                                    properties:
-                                                      key:
-                                                        type: string
-                                                      operator:
-                                                        type: string
-                                                      values:
-                                                        items:
-                                                          type: string
-                                                        type: array
-                                                        x-kubernetes-list-type: atomic
-                                                    required:
-                                                    - key
-                                                    - operator
-                                                    type: object
-                                                  type: array
-                                                  x-kubernetes-list-type: atomic
-                                                matchLabels:
-                                                  additionalProperties:
-                                                    type: string
-                                                  type: object
-                                              type: object
-                                              x-kubernetes-map-type: atomic
-                                            matchLabelKeys:
-                                              items:
-                                                type: string
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            mismatchLabelKeys:
-                                              items:
-                                                type: string
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            namespaceSelector:
-                                              properties:
-                                                matchExpressions:
-                                                  items:
-                                                    properties:
-                                                      key:
-                                                        type: string
-                                                      operator:
-                                                        type: string
-                                                      values:
-                                                        items:
-                                                          type: string
-                                                        type: array
-                                                        x-kubernetes-list-type: atomic
-                                                    required:
-                                                    - key
-                                                    - operator
-                                                    type: object
-                                                  type: array
-                                                  x-kubernetes-list-type: atomic
-                                                matchLabels:
-                                                  additionalProperties:
-                                                    type: string
-                                                  type: object
-                                              type: object
-                                              x-kubernetes-map-type: atomic
-                                            namespaces:
-                                              items:
-                                                type: string
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            topologyKey:
-                                              type: string
-                                          required:
-                                          - topologyKey
-                                          type: object
-                                        weight:
-                                          format: int32
-                                          maximum: 2147483647
-                                          minimum: -2147483647
-                                          type: integer
-                                          x-kubernetes-validations:
-                                          - message: must be an integer
-                                            rule: type(self) == int
-                                      required:
-                                      - podAffinityTerm
-                                      - weight
-                                      type: object
-                                    type: array
-                                    x-kubernetes-list-type: atomic
-                                  requiredDuringSchedulingIgnoredDuringExecution:
-                                    items:
-                                      properties:
-                                        labelSelector:
-                                          properties:
-                                            matchExpressions:
-                                              items:
-                                                properties:
-                                                  key:
-                                                    type: string
-                                                  operator:
-                                                    type: string
-                                                  values:
-                                                    items:
-                                                      type: string
-                                                    type: array
-                                                    x-kubernetes-list-type: atomic
-                                                required:
-                                                - key
-                                                - operator
-                                                type: object
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            matchLabels:
-                                              additionalProperties:
-                                                type: string
-                                              type: object
-                                          type: object
-                                          x-kubernetes-map-type: atomic
-                                        matchLabelKeys:
-                                          items:
-                                            type: string
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        mismatchLabelKeys:
-                                          items:
-                                            type: string
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        namespaceSelector:
-                                          properties:
-                                            matchExpressions:
-                                              items:
-                                                properties:
-                                                  key:
-                                                    type: string
-                                                  operator:
-                                                    type: string
-                                                  values:
-                                                    items:
-                                                      type: string
-                                                    type: array
-                                                    x-kubernetes-list-type: atomic
-                                                required:
-                                                - key
-                                                - operator
-                                                type: object
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            matchLabels:
-                                              additionalProperties:
-                                                type: string
-                                              type: object
-                                          type: object
-                                          x-kubernetes-map-type: atomic
-                                        namespaces:
-                                          items:
-                                            type: string
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        topologyKey:
-                                          type: string
-                                      required:
-                                      - topologyKey
-                                      type: object
-                                    type: array
-                                    x-kubernetes-list-type: atomic
-                                type: object
-                              podAntiAffinity:
-                                description: Describes pod anti-affinity scheduling
-                                  rules (e.g. avoid putting this pod in the same node,
-                                  zone, etc. as some other pod(s)).
-                                properties:
-                                  preferredDuringSchedulingIgnoredDuringExecution:
-                                    items:
-                                      properties:
-                                        podAffinityTerm:
-                                          properties:
-                                            labelSelector:
-                                              properties:
-                                                matchExpressions:
-                                                  items:
-                                                    properties:
-                                                      key:
-                                                        type: string
-                                                      operator:
-                                                        type: string
-                                                      values:
-                                                        items:
-                                                          type: string
-                                                        type: array
-                                                        x-kubernetes-list-type: atomic
-                                                    required:
-                                                    - key
-                                                    - operator
-                                                    type: object
-                                                  type: array
-                                                  x-kubernetes-list-type: atomic
-                                                matchLabels:
-                                                  additionalProperties:
-                                                    type: string
-                                                  type: object
-                                              type: object
-                                              x-kubernetes-map-type: atomic
-                                            matchLabelKeys:
-                                              items:
-                                                type: string
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            mismatchLabelKeys:
-                                              items:
-                                                type: string
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            namespaceSelector:
-                                              properties:
-                                                matchExpressions:
-                                                  items:
-                                                    properties:
-                                                      key:
-                                                        type: string
-                                                      operator:
-                                                        type: string
-                                                      values:
-                                                        items:
-                                                          type: string
-                                                        type: array
-                                                        x-kubernetes-list-type: atomic
-                                                    required:
-                                                    - key
-                                                    - operator
-                                                    type: object
-                                                  type: array
-                                                  x-kubernetes-list-type: atomic
-                                                matchLabels:
-                                                  additionalProperties:
-                                                    type: string
-                                                  type: object
-                                              type: object
-                                              x-kubernetes-map-type: atomic
-                                            namespaces:
-                                              items:
-                                                type: string
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            topologyKey:
-                                              type: string
-                                          required:
-                                          - topologyKey
-                                          type: object
-                                        weight:
-                                          format: int32
-                                          maximum: 2147483647
-                                          minimum: -2147483647
-                                          type: integer
-                                          x-kubernetes-validations:
-                                          - message: must be an integer
-                                            rule: type(self) == int
-                                      required:
-                                      - podAffinityTerm
-                                      - weight
-                                      type: object
-                                    type: array
-                                    x-kubernetes-list-type: atomic
-                                  requiredDuringSchedulingIgnoredDuringExecution:
-                                    items:
-                                      properties:
-                                        labelSelector:
-                                          properties:
-                                            matchExpressions:
-                                              items:
-                                                properties:
-                                                  key:
-                                                    type: string
-                                                  operator:
-                                                    type: string
-                                                  values:
-                                                    items:
-                                                      type: string
-                                                    type: array
-                                                    x-kubernetes-list-type: atomic
-                                                required:
-                                                - key
-                                                - operator
-                                                type: object
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            matchLabels:
-                                              additionalProperties:
-                                                type: string
-                                              type: object
-                                          type: object
-                                          x-kubernetes-map-type: atomic
-                                        matchLabelKeys:
-                                          items:
-                                            type: string
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        mismatchLabelKeys:
-                                          items:
-                                            type: string
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        namespaceSelector:
-                                          properties:
-                                            matchExpressions:
-                                              items:
-                                                properties:
-                                                  key:
-                                                    type: string
-                                                  operator:
-                                                    type: string
-                                                  values:
-                                                    items:
-                                                      type: string
-                                                    type: array
-                                                    x-kubernetes-list-type: atomic
-                                                required:
-                                                - key
-                                                - operator
-                                                type: object
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            matchLabels:
-                                              additionalProperties:
-                                                type: string
-                                              type: object
-                                          type: object
-                                          x-kubernetes-map-type: atomic
-                                        namespaces:
-                                          items:
-                                            type: string
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        topologyKey:
-                                          type: string
-                                      required:
-                                      - topologyKey
-                                      type: object
-                                    type: array
-                                    x-kubernetes-list-type: atomic
-                                type: object
-                            type: object
-                          imagePullSecrets:
-                            description: |-
-                              Secrets in the same namespace with credentials for pulling the images. Default: those of
-                              the members.
-                            items:
-                              description: |-
-                                LocalObjectReference contains enough information to let you locate the
-                                referenced object inside the same namespace.
-                              properties:
-                                name:
-                                  default: ""
-                                  description: |-
-                                    Name of the referent.
-                                    This field is effectively required, but due to backwards compatibility is
-                                    allowed to be empty. Instances of this type with an empty value here are
-                                    almost certainly wrong.
-                                    More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
-                                  type: string
-                              type: object
-                              x-kubernetes-map-type: atomic
-                            maxItems: 16
-                            type: array
-                            x-kubernetes-list-map-keys:
-                            - name
-                            x-kubernetes-list-type: map
-                          metadata:
-                            description: |-
-                              Labels and annotations to add to the Jobs and their pods. Keys with a prefix, such as
-                              example.com/team, can grant an identity and belong in `spec.jobs.metadata` of the
-                              EtcdCluster. The exceptions are app.kubernetes.io/version, and the keys that turn off the
-                              sidecars of Istio and Linkerd. Default: those inherited from the EtcdCluster.
-                            properties:
-                              annotations:
-                                additionalProperties:
-                                  type: string
-                                description: 'Annotations to add, at most 64. Default:
-                                  none. The prefix etcd.quorate.dev/ is reserved.'
-                                maxProperties: 64
-                                type: object
-                                x-kubernetes-validations:
-                                - message: spec.bootstrap.restore.job.metadata.annotations
-                                    must not set this name, which Quorate or Kubernetes
-                                    sets; choose another key
-                                  messageExpression: '''spec.bootstrap.restore.job.metadata.annotations
-                                    must not set %s, which Quorate or Kubernetes sets;
-                                    choose another key''.format([self.filter(k, k
-                                    in [''app.kubernetes.io/name'', ''app.kubernetes.io/component'',
-                                    ''app.kubernetes.io/part-of'', ''app.kubernetes.io/managed-by'',
-                                    ''app.kubernetes.io/created-by'', ''kubectl.kubernetes.io/default-container'',
-                                    ''controller-revision-hash'', ''controller-uid'',
-                                    ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
-                                    || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
-                                    || k.startsWith(''batch.kubernetes.io/''))[0]])'
-                                  rule: '!self.exists(k, k in [''app.kubernetes.io/name'',
-                                    ''app.kubernetes.io/component'', ''app.kubernetes.io/part-of'',
-                                    ''app.kubernetes.io/managed-by'', ''app.kubernetes.io/created-by'',
-                                    ''kubectl.kubernetes.io/default-container'', ''controller-revision-hash'',
-                                    ''controller-uid'', ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
-                                    || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
-                                    || k.startsWith(''batch.kubernetes.io/''))'
-                                - message: spec.bootstrap.restore.job.metadata.annotations
-                                    must not set this name, because such a key can
-                                    grant an identity; set it in spec.jobs.metadata
-                                    of the EtcdCluster
-                                  messageExpression: '''spec.bootstrap.restore.job.metadata.annotations
-                                    must not set %s, because such a key can grant
-                                    an identity; set it in spec.jobs.metadata of the
-                                    EtcdCluster''.format([self.filter(k, (k.contains(''/'')
-                                    || k == ''aadpodidbinding'') && k != ''app.kubernetes.io/version''
-                                    && !(k == ''linkerd.io/inject'' && self[k] ==
-                                    ''disabled'') && !(k == ''sidecar.istio.io/inject''
-                                    && self[k] == ''false''))[0]])'
-                                  rule: '!self.exists(k, (k.contains(''/'') || k ==
-                                    ''aadpodidbinding'') && k != ''app.kubernetes.io/version''
-                                    && !(k == ''linkerd.io/inject'' && self[k] ==
-                                    ''disabled'') && !(k == ''sidecar.istio.io/inject''
-                                    && self[k] == ''false''))'
-                                - message: spec.bootstrap.restore.job.metadata.annotations
-                                    must not set this name, which is no valid key;
-                                    use a name such as team or example.com/team
-                                  messageExpression: '''spec.bootstrap.restore.job.metadata.annotations
-                                    must not set %s, which is no valid key; use a
-                                    name such as team or example.com/team''.format([self.filter(k,
-                                    !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))[0]])'
-                                  rule: '!self.exists(k, !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))'
-                              labels:
-                                additionalProperties:
-                                  maxLength: 63
-                                  pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
-                                  type: string
-                                description: |-
-                                  Labels to add, at most 64. Default: none. The prefix etcd.quorate.dev/ is reserved, and so
-                                  are app.kubernetes.io/name, component, part-of and managed-by.
-                                maxProperties: 64
-                                type: object
-                                x-kubernetes-validations:
-                                - message: spec.bootstrap.restore.job.metadata.labels
-                                    must not set this name, which Quorate or Kubernetes
-                                    sets; choose another key
-                                  messageExpression: '''spec.bootstrap.restore.job.metadata.labels
-                                    must not set %s, which Quorate or Kubernetes sets;
-                                    choose another key''.format([self.filter(k, k
-                                    in [''app.kubernetes.io/name'', ''app.kubernetes.io/component'',
-                                    ''app.kubernetes.io/part-of'', ''app.kubernetes.io/managed-by'',
-                                    ''app.kubernetes.io/created-by'', ''kubectl.kubernetes.io/default-container'',
-                                    ''controller-revision-hash'', ''controller-uid'',
-                                    ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
-                                    || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
-                                    || k.startsWith(''batch.kubernetes.io/''))[0]])'
-                                  rule: '!self.exists(k, k in [''app.kubernetes.io/name'',
-                                    ''app.kubernetes.io/component'', ''app.kubernetes.io/part-of'',
-                                    ''app.kubernetes.io/managed-by'', ''app.kubernetes.io/created-by'',
-                                    ''kubectl.kubernetes.io/default-container'', ''controller-revision-hash'',
-                                    ''controller-uid'', ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
-                                    || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
-                                    || k.startsWith(''batch.kubernetes.io/''))'
-                                - message: spec.bootstrap.restore.job.metadata.labels
-                                    must not set this name, because such a key can
-                                    grant an identity; set it in spec.jobs.metadata
-                                    of the EtcdCluster
-                                  messageExpression: '''spec.bootstrap.restore.job.metadata.labels
-                                    must not set %s, because such a key can grant
-                                    an identity; set it in spec.jobs.metadata of the
-                                    EtcdCluster''.format([self.filter(k, (k.contains(''/'')
-                                    || k == ''aadpodidbinding'') && k != ''app.kubernetes.io/version''
-                                    && !(k == ''linkerd.io/inject'' && self[k] ==
-                                    ''disabled'') && !(k == ''sidecar.istio.io/inject''
-                                    && self[k] == ''false''))[0]])'
-                                  rule: '!self.exists(k, (k.contains(''/'') || k ==
-                                    ''aadpodidbinding'') && k != ''app.kubernetes.io/version''
-                                    && !(k == ''linkerd.io/inject'' && self[k] ==
-                                    ''disabled'') && !(k == ''sidecar.istio.io/inject''
-                                    && self[k] == ''false''))'
-                                - message: spec.bootstrap.restore.job.metadata.labels
-                                    must not set this name, which is no valid key;
-                                    use a name such as team or example.com/team
-                                  messageExpression: '''spec.bootstrap.restore.job.metadata.labels
-                                    must not set %s, which is no valid key; use a
-                                    name such as team or example.com/team''.format([self.filter(k,
-                                    !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))[0]])'
-                                  rule: '!self.exists(k, !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))'
-                            type: object
-                          nodeSelector:
-                            additionalProperties:
-                              maxLength: 63
-                              pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
-                              type: string
-                            description: |-
-                              Labels that a node must have for the pods to run on it. Default: those of the members,
-                              unless `affinity` is set.
-                            maxProperties: 32
-                            type: object
-                          priorityClassName:
-                            description: |-
-                              Name of the PriorityClass of the pods. Default: that of the Kubernetes cluster, not that
-                              of the members. Names that start with system- are not allowed.
-                            maxLength: 253
-                            pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
-                            type: string
-                            x-kubernetes-validations:
-                            - message: job.priorityClassName must not be a system
-                                class, with which a Job could preempt the members
-                                and almost any other pod; choose another class, or
-                                remove it
-                              rule: '!self.startsWith(''system-'')'
-                          resources:
-                            description: |-
-                              CPU and memory of each container. Default: requests of 100m CPU and 128Mi
-                              memory, and no limits.
-                            properties:
-                              limits:
-                                additionalProperties:
-                                  anyOf:
-                                  - type: integer
-                                  - type: string
-                                  maxLength: 32
-                                  maximum: 9007199254740991
-                                  minimum: 0
-                                  pattern: ^[0-9]{1,19}(\.[0-9]{1,9})?(n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
-                                  x-kubernetes-int-or-string: true
-                                description: |-
-                                  Limits describes the maximum amount of compute resources allowed.
-                                  More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
-                                type: object
-                                x-kubernetes-validations:
-                                - message: 'memory must be at least 16Mi: 512 means
-                                    bytes, and 512m thousandths of a byte; use Mi
-                                    or Gi, such as 512Mi'
-                                  rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
-                                    || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
-                                    q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''16Mi''))
-                                    >= 0)'
-                                - message: 'ephemeral-storage must be at least 1Mi:
-                                    512 means bytes, and 512m thousandths of a byte;
-                                    use Mi or Gi, such as 512Mi'
-                                  rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
-                                    || !isQuantity(string(self[''ephemeral-storage'']))
-                                    || [quantity(string(self[''ephemeral-storage'']))].all(q,
-                                    q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
-                                    >= 0)'
-                              requests:
-                                additionalProperties:
-                                  anyOf:
-                                  - type: integer
-                                  - type: string
-                                  maxLength: 32
-                                  maximum: 9007199254740991
-                                  minimum: 0
-                                  pattern: ^[0-9]{1,19}(\.[0-9]{1,9})?(n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
-                                  x-kubernetes-int-or-string: true
-                                description: |-
-                                  Requests describes the minimum amount of compute resources required.
-                                  If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
-                                  otherwise to an implementation-defined value. Requests cannot exceed Limits.
-                                  More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
-                                type: object
-                                x-kubernetes-validations:
-                                - message: 'memory must be at least 1Mi: 512 means
-                                    bytes, and 512m thousandths of a byte; use Mi
-                                    or Gi, such as 512Mi'
-                                  rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
-                                    || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
-                                    q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
-                                    >= 0)'
-                                - message: 'ephemeral-storage must be at least 1Mi:
-                                    512 means bytes, and 512m thousandths of a byte;
-                                    use Mi or Gi, such as 512Mi'
-                                  rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
-                                    || !isQuantity(string(self[''ephemeral-storage'']))
-                                    || [quantity(string(self[''ephemeral-storage'']))].all(q,
-                                    q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
-                                    >= 0)'
-                            type: object
-                          schedulerName:
-                            description: 'Name of the scheduler that places the pods.
-                              Default: that of the members.'
-                            maxLength: 253
-                            pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
-                            type: string
-                          securityContext:
-                            description: |-
-                              User, group and fsGroup of the pods. Without `runAsUser`, the platform chooses them.
-                              Profiles, SELinux options and supplemental groups always come from the members.
-                              Default: the security context of the members.
-                            properties:
-                              fsGroup:
-                                description: |-
-                                  A special supplemental group that applies to all containers in a pod.
-                                  Some volume types allow the Kubelet to change the ownership of that volume
-                                  to be owned by the pod:
-
-                                  1. The owning GID will be the FSGroup
-                                  2. The setgid bit is set (new files created in the volume will be owned by FSGroup)
-                                  3. The permission bits are OR'd with rw-rw----
-
-                                  If unset, the Kubelet will not modify the ownership and permissions of any volume.
-                                  Note that this field cannot be set when spec.os.name is windows.
-                                format: int64
-                                maximum: 9007199254740991
-                                minimum: -9007199254740991
-                                type: integer
-                                x-kubernetes-validations:
-                                - message: must be an integer
-                                  rule: type(self) == int
-                              fsGroupChangePolicy:
-                                description: |-
-                                  fsGroupChangePolicy defines behavior of changing ownership and permission of the volume
-                                  before being exposed inside Pod. This field will only apply to
-                                  volume types which support fsGroup based ownership(and permissions).
-                                  It will have no effect on ephemeral volume types such as: secret, configmaps
-                                  and emptydir.
-                                  Valid values are "OnRootMismatch" and "Always". If not specified, "Always" is used.
-                                  Note that this field cannot be set when spec.os.name is windows.
-                                type: string
-                              runAsGroup:
-                                description: |-
-                                  The GID to run the entrypoint of the container process.
-                                  Uses runtime default if unset.
-                                  May also be set in SecurityContext.  If set in both SecurityContext and
-                                  PodSecurityContext, the value specified in SecurityContext takes precedence
-                                  for that container.
-                                  Note that this field cannot be set when spec.os.name is windows.
-                                format: int64
-                                maximum: 9007199254740991
-                                minimum: -9007199254740991
-                                type: integer
-                                x-kubernetes-validations:
-                                - message: must be an integer
-                                  rule: type(self) == int
-                              runAsNonRoot:
-                                description: |-
-                                  Indicates that the container must run as a non-root user.
-                                  If true, the Kubelet will validate the image at runtime to ensure that it
-                                  does not run as UID 0 (root) and fail to start the container if it does.
-                                  If unset or false, no such validation will be performed.
-                                  May also be set in SecurityContext.  If set in both SecurityContext and
-                                  PodSecurityContext, the value specified in SecurityContext takes precedence.
-                                type: boolean
-                              runAsUser:
-                                description: |-
-                                  The UID to run the entrypoint of the container process.
-                                  Defaults to user specified in image metadata if unspecified.
-                                  May also be set in SecurityContext.  If set in both SecurityContext and
-                                  PodSecurityContext, the value specified in SecurityContext takes precedence
-                                  for that container.
-                                  Note that this field cannot be set when spec.os.name is windows.
-                                format: int64
-                                maximum: 9007199254740991
-                                minimum: -9007199254740991
-                                type: integer
-                                x-kubernetes-validations:
-                                - message: must be an integer
-                                  rule: type(self) == int
-                              seccompProfile:
-                                description: |-
-                                  The seccomp options to use by the containers in this pod.
-                                  Note that this field cannot be set when spec.os.name is windows.
-                                properties:
-                                  localhostProfile:
-                                    type: string
-                                  type:
-                                    type: string
-                                required:
-                                - type
-                                type: object
-                            type: object
-                            x-kubernetes-validations:
-                            - message: 'job.securityContext must not ask for root:
-                                runAsUser, runAsGroup and fsGroup must be above 0,
-                                and runAsNonRoot must not be false; correct or remove
-                                them'
-                              rule: (!has(self.runAsNonRoot) || self.runAsNonRoot)
-                                && (!has(self.runAsUser) || self.runAsUser > 0) &&
-                                (!has(self.runAsGroup) || self.runAsGroup > 0) &&
-                                (!has(self.fsGroup) || self.fsGroup > 0)
-                            - fieldPath: .seccompProfile
-                              message: job.securityContext.seccompProfile.type must
-                                be RuntimeDefault, because only the EtcdCluster can
-                                choose another profile; remove it
-                              rule: '!has(self.seccompProfile) || self.seccompProfile.type
-                                == ''RuntimeDefault'''
-                          tolerations:
-                            description: 'Tolerations to add to those of the members.
-                              Default: none.'
-                            items:
-                              description: |-
-                                The pod this Toleration is attached to tolerates any taint that matches
-                                the triple <key,value,effect> using the matching operator <operator>.
-                              properties:
-                                effect:
-                                  description: |-
-                                    Effect indicates the taint effect to match. Empty means match all taint effects.
-                                    When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
-                                  type: string
-                                key:
-                                  description: |-
-                                    Key is the taint key that the toleration applies to. Empty means match all taint keys.
-                                    If the key is empty, operator must be Exists; this combination means to match all values and all keys.
-                                  type: string
-                                operator:
-                                  description: |-
-                                    Operator represents a key's relationship to the value.
-                                    Valid operators are Exists, Equal, Lt, and Gt. Defaults to Equal.
-                                    Exists is equivalent to wildcard for value, so that a pod can
-                                    tolerate all taints of a particular category.
-                                    Lt and Gt perform numeric comparisons (requires feature gate TaintTolerationComparisonOperators).
-                                  type: string
-                                tolerationSeconds:
-                                  description: |-
-                                    TolerationSeconds represents the period of time the toleration (which must be
-                                    of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default,
-                                    it is not set, which means tolerate the taint forever (do not evict). Zero and
-                                    negative values will be treated as 0 (evict immediately) by the system.
-                                  format: int64
-                                  maximum: 9007199254740991
-                                  minimum: -9007199254740991
-                                  type: integer
-                                  x-kubernetes-validations:
-                                  - message: must be an integer
-                                    rule: type(self) == int
-                                value:
-                                  description: |-
-                                    Value is the taint value the toleration matches to.
-                                    If the operator is Exists, the value should be empty, otherwise just a regular string.
-                                  type: string
-                              type: object
-                            maxItems: 64
-                            type: array
-                            x-kubernetes-list-type: atomic
-                        type: object
                       revision:
                         description: 'Restores exactly this revision from the archive.
                           Default: the newest state.'
@@ -2794,11 +1924,6 @@ spec:
                       Members are defragmented one at a time, the leader last. Default: whenever the
                       thresholds are reached.
                     properties:
-                      disabled:
-                        description: |-
-                          Whether to turn off defragmentation, except when etcd rejects writes because the
-                          database is full. Default: false.
-                        type: boolean
                       freePercent:
                         description: |-
                           Minimum share of the database that must be free for defragmentation to start, in
@@ -2847,6 +1972,15 @@ spec:
                           rule: string(self).matches('[eE]') || !isQuantity(string(self))
                             || [quantity(string(self))].all(q, q.compareTo(quantity('1Mi'))
                             >= 0 && q.compareTo(quantity('8Gi')) <= 0)
+                      policy:
+                        description: |-
+                          WhenNeeded defragments a member that has reached `freePercent` and `minFree`, when `schedule`
+                          allows it. WhenFull defragments only when etcd rejects writes because the database is full.
+                          `kubectl quorate defrag` works with both. Default: WhenNeeded.
+                        enum:
+                        - WhenNeeded
+                        - WhenFull
+                        type: string
                       schedule:
                         description: |-
                           When defragmentation may start: within one hour after each scheduled time. The syntax is that
@@ -4915,22 +4049,6 @@ spec:
                 description: The move from another etcd to this cluster. Not set once
                   that has ended and `spec.bootstrap.from` is removed.
                 properties:
-                  copyMillis:
-                    description: While the phase is Rehearsed, how long the rehearsal's
-                      copy took, in milliseconds.
-                    format: int64
-                    maximum: 9007199254740991
-                    minimum: -9007199254740991
-                    type: integer
-                    x-kubernetes-validations:
-                    - message: must be an integer
-                      rule: type(self) == int
-                  fence:
-                    description: |-
-                      Member ID, in hexadecimal, of the CORRUPT alarm that must stop the writes of the source.
-                      The members start only on a copy that contains this alarm.
-                    maxLength: 16
-                    type: string
                   phase:
                     description: The step that the move has reached.
                     enum:
@@ -4962,7 +4080,6 @@ spec:
                     - message: must be an integer
                       rule: type(self) == int
                 required:
-                - fence
                 - phase
                 type: object
               observedGeneration:
@@ -5096,25 +4213,16 @@ spec:
                   release, so do not read or edit them.
                 properties:
                   admitted:
-                    description: |-
-                      The objects that an admission policy or webhook changed when the operator last applied
-                      them. These changes are not repaired.
                     items:
-                      description: AdmittedObject records how the API server's response
-                        to an apply differed from the request.
                       properties:
                         applyTime:
-                          description: When the object was applied.
                           maxLength: 35
                           pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                           type: string
                         hash:
-                          description: Hash of the changed fields, with their requested
-                            and their stored values.
                           maxLength: 64
                           type: string
                         object:
-                          description: The object, as `Kind/name`.
                           maxLength: 317
                           type: string
                       required:
@@ -5126,43 +4234,25 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   auth:
-                    description: What the users were last reconciled with. Not set
-                      while authentication is unmanaged.
                     properties:
                       caHash:
-                        description: |-
-                          A hash of the CAs with which the Secrets of the EtcdUsers are up to date. Each stage of a
-                          CA rotation waits for it.
                         maxLength: 64
                         type: string
                       clusterID:
-                        description: |-
-                          The cluster's ID at that time. A new or restored cluster serves clients only when this equals
-                          `status.clusterID`.
                         maxLength: 32
                         type: string
                     type: object
                   bootstrap:
-                    description: 'How the cluster was bootstrapped: with which token,
-                      and on which volumes.'
                     properties:
                       discarding:
-                        description: |-
-                          Whether this attempt failed before it reached a quorum. If so, its volumes are wiped for
-                          the next attempt.
                         type: boolean
                       members:
-                        description: The members of the new cluster, each with its
-                          volume.
                         items:
-                          description: BootstrapMember is one member of a bootstrap.
                           properties:
                             name:
-                              description: Name of the member.
                               maxLength: 253
                               type: string
                             volumeID:
-                              description: ID of the member's volume.
                               maxLength: 128
                               type: string
                           required:
@@ -5175,12 +4265,8 @@ spec:
                         - name
                         x-kubernetes-list-type: map
                       origin:
-                        description: The timeline that this attempt begins. All members
-                          get the same value.
                         properties:
                           minRevision:
-                            description: Lowest allowed first revision. Not set for
-                              an empty cluster or a drill.
                             format: int64
                             maximum: 9007199254740991
                             minimum: -9007199254740991
@@ -5189,12 +4275,8 @@ spec:
                             - message: must be an integer
                               rule: type(self) == int
                           parent:
-                            description: Timeline of the backup. Not set for an empty
-                              cluster, or for a snapshot file without a manifest.
                             properties:
                               ancestors:
-                                description: IDs of the timeline that the data came
-                                  from, of its parent, and so on.
                                 items:
                                   maxLength: 32
                                   type: string
@@ -5202,8 +4284,6 @@ spec:
                                 type: array
                                 x-kubernetes-list-type: atomic
                               firstRevision:
-                                description: Revision at which the timeline began
-                                  to serve.
                                 format: int64
                                 maximum: 9007199254740991
                                 minimum: -9007199254740991
@@ -5212,8 +4292,6 @@ spec:
                                 - message: must be an integer
                                   rule: type(self) == int
                               forkRevision:
-                                description: Last revision of the data with which
-                                  the timeline began. Not set if it began empty.
                                 format: int64
                                 maximum: 9007199254740991
                                 minimum: -9007199254740991
@@ -5222,18 +4300,12 @@ spec:
                                 - message: must be an integer
                                   rule: type(self) == int
                               id:
-                                description: ID of the timeline. It is the etcd cluster
-                                  ID, in hexadecimal.
                                 maxLength: 32
                                 type: string
                               lineage:
-                                description: ID of the first timeline from which this
-                                  one descends.
                                 maxLength: 32
                                 type: string
                               recoveries:
-                                description: How many of the first `ancestors` ended
-                                  with a recovery from a survivor.
                                 format: int32
                                 maximum: 2147483647
                                 minimum: -2147483647
@@ -5242,8 +4314,6 @@ spec:
                                 - message: must be an integer
                                   rule: type(self) == int
                               replaced:
-                                description: IDs of the timelines that in-place restores
-                                  have ended, newest first.
                                 items:
                                   maxLength: 32
                                   type: string
@@ -5251,18 +4321,14 @@ spec:
                                 type: array
                                 x-kubernetes-list-type: atomic
                               request:
-                                description: The object that asked for the timeline.
                                 properties:
                                   kind:
-                                    description: EtcdCluster or EtcdRestore.
                                     maxLength: 253
                                     type: string
                                   name:
-                                    description: Name of the object.
                                     maxLength: 253
                                     type: string
                                   uid:
-                                    description: UID of the object.
                                     maxLength: 253
                                     type: string
                                 required:
@@ -5275,8 +4341,6 @@ spec:
                             - lineage
                             type: object
                           replaces:
-                            description: IDs of the timeline that an in-place restore
-                              ends, and of those that it superseded.
                             items:
                               maxLength: 32
                               type: string
@@ -5284,18 +4348,14 @@ spec:
                             type: array
                             x-kubernetes-list-type: atomic
                           request:
-                            description: The object that asked for the timeline.
                             properties:
                               kind:
-                                description: EtcdCluster or EtcdRestore.
                                 maxLength: 253
                                 type: string
                               name:
-                                description: Name of the object.
                                 maxLength: 253
                                 type: string
                               uid:
-                                description: UID of the object.
                                 maxLength: 253
                                 type: string
                             required:
@@ -5305,36 +4365,20 @@ spec:
                             type: object
                         type: object
                       restore:
-                        description: The snapshot that the cluster was restored from.
-                          Not set if the cluster started empty.
                         properties:
                           originUnchecked:
-                            description: Whether anyone who can write to the store
-                              could have made the snapshot.
                             type: boolean
                           reached:
-                            description: The time and revision of the restored data.
-                              Absent if a backup or file was named.
                             properties:
                               fromArchive:
-                                description: Whether the archive was used. Otherwise
-                                  only a backup is restored, which can be older than
-                                  `at`.
                                 type: boolean
                               lastSegment:
-                                description: Name of the last segment of the archive
-                                  that was merged into the backup.
                                 maxLength: 215
                                 type: string
                               otherHistory:
-                                description: Name of a backup that was not used because
-                                  it has another history than the archive, as after
-                                  a volume was reverted.
                                 maxLength: 215
                                 type: string
                               revision:
-                                description: The last revision that is restored. Without
-                                  the archive, a lower bound.
                                 format: int64
                                 maximum: 9007199254740991
                                 minimum: -9007199254740991
@@ -5343,8 +4387,6 @@ spec:
                                 - message: must be an integer
                                   rule: type(self) == int
                               time:
-                                description: When the cluster had this state, in UTC.
-                                  Without the archive, when the backup started.
                                 maxLength: 35
                                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                                 type: string
@@ -5356,12 +4398,9 @@ spec:
                             - revision
                             type: object
                           sha256:
-                            description: SHA-256 of the snapshot, in hexadecimal digits.
                             maxLength: 64
                             type: string
                           verifiedSegments:
-                            description: For the cluster of a drill, the number of
-                              segments of the archive that were verified.
                             format: int64
                             maximum: 9007199254740991
                             minimum: -9007199254740991
@@ -5373,16 +4412,12 @@ spec:
                         - sha256
                         type: object
                       token:
-                        description: The cluster token. Each attempt uses a new one.
                         maxLength: 128
                         type: string
                     required:
                     - token
                     type: object
                   epoch:
-                    description: |-
-                      Which set of volumes the cluster uses. Each in-place restore creates a new set. PVCs are
-                      named data-POD in the first set (0 or 1), and data-N-POD in later ones.
                     format: int32
                     maximum: 2147483647
                     minimum: 0
@@ -5391,20 +4426,14 @@ spec:
                     - message: must be an integer
                       rule: type(self) == int
                   fence:
-                    description: The alarm with which a move has stopped the cluster's
-                      writes. It stays while no member runs.
                     maxLength: 16
                     type: string
                   intent:
-                    description: The operator's most recent action, recorded before
-                      it was performed.
                     properties:
                       action:
-                        description: Name of the action.
                         maxLength: 64
                         type: string
                       number:
-                        description: Sequence number of the action.
                         format: int64
                         maximum: 9007199254740991
                         minimum: -9007199254740991
@@ -5413,7 +4442,6 @@ spec:
                         - message: must be an integer
                           rule: type(self) == int
                       target:
-                        description: The member or object that the action changes.
                         maxLength: 317
                         type: string
                     required:
@@ -5421,19 +4449,14 @@ spec:
                     - number
                     type: object
                   joining:
-                    description: 'The most recently added learner: its ID and its
-                      volume.'
                     properties:
                       id:
-                        description: The member's ID as etcd prints it, in hexadecimal.
                         maxLength: 32
                         type: string
                       name:
-                        description: Name of the member.
                         maxLength: 253
                         type: string
                       volumeID:
-                        description: ID of the volume.
                         maxLength: 128
                         type: string
                     required:
@@ -5442,27 +4465,19 @@ spec:
                     - volumeID
                     type: object
                   memberImage:
-                    description: The member image that the cluster keeps until another
-                      one is validated.
                     properties:
                       container:
-                        description: The arguments, variables and probes that belong
-                          to the image, as JSON.
                         maxLength: 4096
                         type: string
                       name:
-                        description: Name of the image.
                         maxLength: 1024
                         minLength: 1
                         type: string
                       version:
-                        description: The etcd version in the image.
                         maxLength: 32
                         minLength: 1
                         type: string
                       volumeFormat:
-                        description: The newest format of the members' volumes. Another
-                          image must be able to read it.
                         format: int32
                         maximum: 2147483647
                         minimum: -2147483647
@@ -5474,10 +4489,21 @@ spec:
                     - name
                     - version
                     type: object
+                  move:
+                    properties:
+                      copyMillis:
+                        format: int64
+                        maximum: 9007199254740991
+                        minimum: -9007199254740991
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
+                      fence:
+                        maxLength: 16
+                        type: string
+                    type: object
                   outvotedMembers:
-                    description: |-
-                      IDs of the members whose data differed from that of a majority, until a later
-                      comparison clears them. After a loss of quorum, other members are preferred as the survivor.
                     items:
                       maxLength: 32
                       type: string
@@ -5485,12 +4511,8 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   restart:
-                    description: The requests to restart all members that the operator
-                      has seen.
                     properties:
                       number:
-                        description: Sequence number of the last requested restart.
-                          Pods that were created for a lower one restart.
                         format: int64
                         maximum: 9007199254740991
                         minimum: -9007199254740991
@@ -5499,20 +4521,12 @@ spec:
                         - message: must be an integer
                           rule: type(self) == int
                       requests:
-                        description: The most recent requests. They cause no further
-                          restart.
                         items:
-                          description: RestartRequest is one request to restart all
-                            members.
                           properties:
                             source:
-                              description: '`spec.update.restartAfter`, or an annotation
-                                or variable in the StatefulSet''s pod template.'
                               maxLength: 128
                               type: string
                             value:
-                              description: The value of the source, or a hash of a
-                                long one.
                               maxLength: 128
                               type: string
                           required:
@@ -5524,21 +4538,15 @@ spec:
                         x-kubernetes-list-type: atomic
                     type: object
                   restore:
-                    description: The current or most recent EtcdRestore.
                     properties:
                       backup:
-                        description: |-
-                          Name in the store of the backup that was verified for this restore. The restore uses
-                          this backup even if a newer one appears.
                         maxLength: 512
                         type: string
                       completionTime:
-                        description: When the cluster was Ready again.
                         maxLength: 35
                         pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                         type: string
                       epoch:
-                        description: 'The epoch of the new volumes: see `status.record.epoch`.'
                         format: int32
                         maximum: 2147483647
                         minimum: -2147483647
@@ -5547,13 +4555,9 @@ spec:
                         - message: must be an integer
                           rule: type(self) == int
                       formerClusterID:
-                        description: The cluster's ID before the restore.
                         maxLength: 32
                         type: string
                       formerEpoch:
-                        description: |-
-                          The epoch before the restore. The cluster rolls back to this epoch and to
-                          `formerClusterID` if the EtcdRestore is deleted before the cluster has formed again.
                         format: int32
                         maximum: 2147483647
                         minimum: -2147483647
@@ -5562,7 +4566,6 @@ spec:
                         - message: must be an integer
                           rule: type(self) == int
                       lastRevision:
-                        description: The highest revision observed before the restore.
                         format: int64
                         maximum: 9007199254740991
                         minimum: -9007199254740991
@@ -5571,35 +4574,21 @@ spec:
                         - message: must be an integer
                           rule: type(self) == int
                       name:
-                        description: Name of the EtcdRestore.
                         maxLength: 63
                         type: string
                       originUnchecked:
-                        description: Whether anyone who can write to the store could
-                          have made the backup.
                         type: boolean
                       reached:
-                        description: The time and revision of the restored data. Absent
-                          if a backup or file was named.
                         properties:
                           fromArchive:
-                            description: Whether the archive was used. Otherwise only
-                              a backup is restored, which can be older than `at`.
                             type: boolean
                           lastSegment:
-                            description: Name of the last segment of the archive that
-                              was merged into the backup.
                             maxLength: 215
                             type: string
                           otherHistory:
-                            description: Name of a backup that was not used because
-                              it has another history than the archive, as after a
-                              volume was reverted.
                             maxLength: 215
                             type: string
                           revision:
-                            description: The last revision that is restored. Without
-                              the archive, a lower bound.
                             format: int64
                             maximum: 9007199254740991
                             minimum: -9007199254740991
@@ -5608,8 +4597,6 @@ spec:
                             - message: must be an integer
                               rule: type(self) == int
                           time:
-                            description: When the cluster had this state, in UTC.
-                              Without the archive, when the backup started.
                             maxLength: 35
                             pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                             type: string
@@ -5621,30 +4608,21 @@ spec:
                         - revision
                         type: object
                       sha256:
-                        description: SHA-256 of the verified database, in hexadecimal
-                          digits.
                         maxLength: 64
                         type: string
                       source:
-                        description: 'Source of the data: Backup or Survivor.'
                         enum:
                         - Backup
                         - Survivor
                         type: string
                       startTime:
-                        description: When the restore started.
                         maxLength: 35
                         pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                         type: string
                       survivor:
-                        description: |-
-                          ID of the member that the cluster is recovered from, for source Survivor. Once it is
-                          set, the restore cannot be rolled back.
                         maxLength: 16
                         type: string
                       uid:
-                        description: UID of the EtcdRestore. A new object with the
-                          same name is a different restore.
                         maxLength: 64
                         type: string
                     required:
@@ -5653,17 +4631,11 @@ spec:
                     - uid
                     type: object
                   rewind:
-                    description: |-
-                      Set if the cluster went back in time, for example because a volume was reverted to an older
-                      copy. It stays until a restore starts a new timeline.
                     properties:
                       clusterID:
-                        description: The ID of the timeline that went back.
                         maxLength: 32
                         type: string
                       holders:
-                        description: IDs of the members that may still have the lost
-                          writes. They are not replaced automatically.
                         items:
                           maxLength: 32
                           type: string
@@ -5671,8 +4643,6 @@ spec:
                         type: array
                         x-kubernetes-list-type: atomic
                       revision:
-                        description: The highest revision that was seen in the lost
-                          history.
                         format: int64
                         maximum: 9007199254740991
                         minimum: -9007199254740991
@@ -5685,20 +4655,11 @@ spec:
                     - revision
                     type: object
                   usersManaged:
-                    description: |-
-                      Whether Quorate has ever managed the users. If so, it revokes deleted EtcdUsers also while
-                      authentication is unmanaged.
                     type: boolean
                   version:
-                    description: The patch of etcd that was chosen, if spec.version
-                      names a line.
                     maxLength: 32
                     type: string
                   volumesOwned:
-                    description: |-
-                      Whether the PVCs may have the EtcdCluster as their owner, so that they are deleted with
-                      it. After `spec.storage.whenDeleted` changes to Retain, it stays true until the operator
-                      has applied that change.
                     type: boolean
                 type: object
               replicas:

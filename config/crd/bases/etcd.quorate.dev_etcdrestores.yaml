@@ -132,857 +132,6 @@ spec:
                     maxLength: 255
                     pattern: ^[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+)*$
                     type: string
-                  job:
-                    description: |-
-                      Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup, then
-                      that of the store, then the cluster's settings. In an EtcdRestore, this is the only field
-                      here that you can change; then delete the existing Job, and Quorate recreates it.
-                    properties:
-                      affinity:
-                        description: |-
-                          Affinity of the pods; `{}` allows every node. Default: the node affinity of the members,
-                          unless `nodeSelector` is set.
-                        properties:
-                          nodeAffinity:
-                            description: Describes node affinity scheduling rules
-                              for the pod.
-                            properties:
-                              preferredDuringSchedulingIgnoredDuringExecution:
-                                items:
-                                  properties:
-                                    preference:
-                                      properties:
-                                        matchExpressions:
-                                          items:
-                                            properties:
-                                              key:
-                                                type: string
-                                              operator:
-                                                type: string
-                                              values:
-                                                items:
-                                                  type: string
-                                                type: array
-                                                x-kubernetes-list-type: atomic
-                                            required:
-                                            - key
-                                            - operator
-                                            type: object
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        matchFields:
-                                          items:
-                                            properties:
-                                              key:
-                                                type: string
-                                              operator:
-                                                type: string
-                                              values:
-                                                items:
-                                                  type: string
-                                                type: array
-                                                x-kubernetes-list-type: atomic
-                                            required:
-                                            - key
-                                            - operator
-                                            type: object
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                      type: object
-                                      x-kubernetes-map-type: atomic
-                                    weight:
-                                      format: int32
-                                      maximum: 2147483647
-                                      minimum: -2147483647
-                                      type: integer
-                                      x-kubernetes-validations:
-                                      - message: must be an integer
-                                        rule: type(self) == int
-                                  required:
-                                  - preference
-                                  - weight
-                                  type: object
-                                type: array
-                                x-kubernetes-list-type: atomic
-                              requiredDuringSchedulingIgnoredDuringExecution:
-                                properties:
-                                  nodeSelectorTerms:
-                                    items:
-                                      properties:
-                                        matchExpressions:
-                                          items:
-                                            properties:
-                                              key:
-                                                type: string
-                                              operator:
-                                                type: string
-                                              values:
-                                                items:
-                                                  type: string
-                                                type: array
-                                                x-kubernetes-list-type: atomic
-                                            required:
-                                            - key
-                                            - operator
-                                            type: object
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        matchFields:
-                                          items:
-                                            properties:
-                                              key:
-                                                type: string
-                                              operator:
-                                                type: string
-                                              values:
-                                                items:
-                                                  type: string
-                                                type: array
-                                                x-kubernetes-list-type: atomic
-                                            required:
-                                            - key
-                                            - operator
-                                            type: object
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                      type: object
-                                      x-kubernetes-map-type: atomic
-                                    type: array
-                                    x-kubernetes-list-type: atomic
-                                required:
-                                - nodeSelectorTerms
-                                type: object
-                                x-kubernetes-map-type: atomic
-                            type: object
-                          podAffinity:
-                            description: Describes pod affinity scheduling rules (e.g.
-                              co-locate this pod in the same node, zone, etc. as some
-                              other pod(s)).
-                            properties:
-                              preferredDuringSchedulingIgnoredDuringExecution:
-                                items:
-                                  properties:
-                                    podAffinityTerm:
-                                      properties:
-                                        labelSelector:
-                                          properties:
-                                            matchExpressions:
-                                              items:
-                                                properties:
-                                                  key:
-                                                    type: string
-                                                  operator:
-                                                    type: string
-                                                  values:
-                                                    items:
-                                                      type: string
-                                                    type: array
-                                                    x-kubernetes-list-type: atomic
-                                                required:
-                                                - key
-                                                - operator
-                                                type: object
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            matchLabels:
-                                              additionalProperties:
-                                                type: string
-                                              type: object
-                                          type: object
-                                          x-kubernetes-map-type: atomic
-                                        matchLabelKeys:
-                                          items:
-                                            type: string
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        mismatchLabelKeys:
-                                          items:
-                                            type: string
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        namespaceSelector:
-                                          properties:
-                                            matchExpressions:
-                                              items:
-                                                properties:
-                                                  key:
-                                                    type: string
-                                                  operator:
-                                                    type: string
-                                                  values:
-                                                    items:
-                                                      type: string
-                                                    type: array
-                                                    x-kubernetes-list-type: atomic
-                                                required:
-                                                - key
-                                                - operator
-                                                type: object
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            matchLabels:
-                                              additionalProperties:
-                                                type: string
-                                              type: object
-                                          type: object
-                                          x-kubernetes-map-type: atomic
-                                        namespaces:
-                                          items:
-                                            type: string
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        topologyKey:
-                                          type: string
-                                      required:
-                                      - topologyKey
-                                      type: object
-                                    weight:
-                                      format: int32
-                                      maximum: 2147483647
-                                      minimum: -2147483647
-                                      type: integer
-                                      x-kubernetes-validations:
-                                      - message: must be an integer
-                                        rule: type(self) == int
-                                  required:
-                                  - podAffinityTerm
-                                  - weight
-                                  type: object
-                                type: array
-                                x-kubernetes-list-type: atomic
-                              requiredDuringSchedulingIgnoredDuringExecution:
-                                items:
-                                  properties:
-                                    labelSelector:
-                                      properties:
-                                        matchExpressions:
-                                          items:
-                                            properties:
-                                              key:
-                                                type: string
-                                              operator:
-                                                type: string
-                                              values:
-                                                items:
-                                                  type: string
-                                                type: array
-                                                x-kubernetes-list-type: atomic
-                                            required:
-                                            - key
-                                            - operator
-                                            type: object
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        matchLabels:
-                                          additionalProperties:
-                                            type: string
-                                          type: object
-                                      type: object
-                                      x-kubernetes-map-type: atomic
-                                    matchLabelKeys:
-                                      items:
-                                        type: string
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    mismatchLabelKeys:
-                                      items:
-                                        type: string
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    namespaceSelector:
-                                      properties:
-                                        matchExpressions:
-                                          items:
-                                            properties:
-                                              key:
-                                                type: string
-                                              operator:
-                                                type: string
-                                              values:
-                                                items:
-                                                  type: string
-                                                type: array
-                                                x-kubernetes-list-type: atomic
-                                            required:
-                                            - key
-                                            - operator
-                                            type: object
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        matchLabels:
-                                          additionalProperties:
-                                            type: string
-                                          type: object
-                                      type: object
-                                      x-kubernetes-map-type: atomic
-                                    namespaces:
-                                      items:
-                                        type: string
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    topologyKey:
-                                      type: string
-                                  required:
-                                  - topologyKey
-                                  type: object
-                                type: array
-                                x-kubernetes-list-type: atomic
-                            type: object
-                          podAntiAffinity:
-                            description: Describes pod anti-affinity scheduling rules
-                              (e.g. avoid putting this pod in the same node, zone,
-                              etc. as some other pod(s)).
-                            properties:
-                              preferredDuringSchedulingIgnoredDuringExecution:
-                                items:
-                                  properties:
-                                    podAffinityTerm:
-                                      properties:
-                                        labelSelector:
-                                          properties:
-                                            matchExpressions:
-                                              items:
-                                                properties:
-                                                  key:
-                                                    type: string
-                                                  operator:
-                                                    type: string
-                                                  values:
-                                                    items:
-                                                      type: string
-                                                    type: array
-                                                    x-kubernetes-list-type: atomic
-                                                required:
-                                                - key
-                                                - operator
-                                                type: object
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            matchLabels:
-                                              additionalProperties:
-                                                type: string
-                                              type: object
-                                          type: object
-                                          x-kubernetes-map-type: atomic
-                                        matchLabelKeys:
-                                          items:
-                                            type: string
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        mismatchLabelKeys:
-                                          items:
-                                            type: string
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        namespaceSelector:
-                                          properties:
-                                            matchExpressions:
-                                              items:
-                                                properties:
-                                                  key:
-                                                    type: string
-                                                  operator:
-                                                    type: string
-                                                  values:
-                                                    items:
-                                                      type: string
-                                                    type: array
-                                                    x-kubernetes-list-type: atomic
-                                                required:
-                                                - key
-                                                - operator
-                                                type: object
-                                              type: array
-                                              x-kubernetes-list-type: atomic
-                                            matchLabels:
-                                              additionalProperties:
-                                                type: string
-                                              type: object
-                                          type: object
-                                          x-kubernetes-map-type: atomic
-                                        namespaces:
-                                          items:
-                                            type: string
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        topologyKey:
-                                          type: string
-                                      required:
-                                      - topologyKey
-                                      type: object
-                                    weight:
-                                      format: int32
-                                      maximum: 2147483647
-                                      minimum: -2147483647
-                                      type: integer
-                                      x-kubernetes-validations:
-                                      - message: must be an integer
-                                        rule: type(self) == int
-                                  required:
-                                  - podAffinityTerm
-                                  - weight
-                                  type: object
-                                type: array
-                                x-kubernetes-list-type: atomic
-                              requiredDuringSchedulingIgnoredDuringExecution:
-                                items:
-                                  properties:
-                                    labelSelector:
-                                      properties:
-                                        matchExpressions:
-                                          items:
-                                            properties:
-                                              key:
-                                                type: string
-                                              operator:
-                                                type: string
-                                              values:
-                                                items:
-                                                  type: string
-                                                type: array
-                                                x-kubernetes-list-type: atomic
-                                            required:
-                                            - key
-                                            - operator
-                                            type: object
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        matchLabels:
-                                          additionalProperties:
-                                            type: string
-                                          type: object
-                                      type: object
-                                      x-kubernetes-map-type: atomic
-                                    matchLabelKeys:
-                                      items:
-                                        type: string
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    mismatchLabelKeys:
-                                      items:
-                                        type: string
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    namespaceSelector:
-                                      properties:
-                                        matchExpressions:
-                                          items:
-                                            properties:
-                                              key:
-                                                type: string
-                                              operator:
-                                                type: string
-                                              values:
-                                                items:
-                                                  type: string
-                                                type: array
-                                                x-kubernetes-list-type: atomic
-                                            required:
-                                            - key
-                                            - operator
-                                            type: object
-                                          type: array
-                                          x-kubernetes-list-type: atomic
-                                        matchLabels:
-                                          additionalProperties:
-                                            type: string
-                                          type: object
-                                      type: object
-                                      x-kubernetes-map-type: atomic
-                                    namespaces:
-                                      items:
-                                        type: string
-                                      type: array
-                                      x-kubernetes-list-type: atomic
-                                    topologyKey:
-                                      type: string
-                                  required:
-                                  - topologyKey
-                                  type: object
-                                type: array
-                                x-kubernetes-list-type: atomic
-                            type: object
-                        type: object
-                      imagePullSecrets:
-                        description: |-
-                          Secrets in the same namespace with credentials for pulling the images. Default: those of
-                          the members.
-                        items:
-                          description: |-
-                            LocalObjectReference contains enough information to let you locate the
-                            referenced object inside the same namespace.
-                          properties:
-                            name:
-                              default: ""
-                              description: |-
-                                Name of the referent.
-                                This field is effectively required, but due to backwards compatibility is
-                                allowed to be empty. Instances of this type with an empty value here are
-                                almost certainly wrong.
-                                More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
-                              type: string
-                          type: object
-                          x-kubernetes-map-type: atomic
-                        maxItems: 16
-                        type: array
-                        x-kubernetes-list-map-keys:
-                        - name
-                        x-kubernetes-list-type: map
-                      metadata:
-                        description: |-
-                          Labels and annotations to add to the Jobs and their pods. Keys with a prefix, such as
-                          example.com/team, can grant an identity and belong in `spec.jobs.metadata` of the
-                          EtcdCluster. The exceptions are app.kubernetes.io/version, and the keys that turn off the
-                          sidecars of Istio and Linkerd. Default: those inherited from the EtcdCluster.
-                        properties:
-                          annotations:
-                            additionalProperties:
-                              type: string
-                            description: 'Annotations to add, at most 64. Default:
-                              none. The prefix etcd.quorate.dev/ is reserved.'
-                            maxProperties: 64
-                            type: object
-                            x-kubernetes-validations:
-                            - message: spec.backup.job.metadata.annotations must not
-                                set this name, which Quorate or Kubernetes sets; choose
-                                another key
-                              messageExpression: '''spec.backup.job.metadata.annotations
-                                must not set %s, which Quorate or Kubernetes sets;
-                                choose another key''.format([self.filter(k, k in [''app.kubernetes.io/name'',
-                                ''app.kubernetes.io/component'', ''app.kubernetes.io/part-of'',
-                                ''app.kubernetes.io/managed-by'', ''app.kubernetes.io/created-by'',
-                                ''kubectl.kubernetes.io/default-container'', ''controller-revision-hash'',
-                                ''controller-uid'', ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
-                                || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
-                                || k.startsWith(''batch.kubernetes.io/''))[0]])'
-                              rule: '!self.exists(k, k in [''app.kubernetes.io/name'',
-                                ''app.kubernetes.io/component'', ''app.kubernetes.io/part-of'',
-                                ''app.kubernetes.io/managed-by'', ''app.kubernetes.io/created-by'',
-                                ''kubectl.kubernetes.io/default-container'', ''controller-revision-hash'',
-                                ''controller-uid'', ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
-                                || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
-                                || k.startsWith(''batch.kubernetes.io/''))'
-                            - message: spec.backup.job.metadata.annotations must not
-                                set this name, because such a key can grant an identity;
-                                set it in spec.jobs.metadata of the EtcdCluster
-                              messageExpression: '''spec.backup.job.metadata.annotations
-                                must not set %s, because such a key can grant an identity;
-                                set it in spec.jobs.metadata of the EtcdCluster''.format([self.filter(k,
-                                (k.contains(''/'') || k == ''aadpodidbinding'') &&
-                                k != ''app.kubernetes.io/version'' && !(k == ''linkerd.io/inject''
-                                && self[k] == ''disabled'') && !(k == ''sidecar.istio.io/inject''
-                                && self[k] == ''false''))[0]])'
-                              rule: '!self.exists(k, (k.contains(''/'') || k == ''aadpodidbinding'')
-                                && k != ''app.kubernetes.io/version'' && !(k == ''linkerd.io/inject''
-                                && self[k] == ''disabled'') && !(k == ''sidecar.istio.io/inject''
-                                && self[k] == ''false''))'
-                            - message: spec.backup.job.metadata.annotations must not
-                                set this name, which is no valid key; use a name such
-                                as team or example.com/team
-                              messageExpression: '''spec.backup.job.metadata.annotations
-                                must not set %s, which is no valid key; use a name
-                                such as team or example.com/team''.format([self.filter(k,
-                                !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))[0]])'
-                              rule: '!self.exists(k, !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))'
-                          labels:
-                            additionalProperties:
-                              maxLength: 63
-                              pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
-                              type: string
-                            description: |-
-                              Labels to add, at most 64. Default: none. The prefix etcd.quorate.dev/ is reserved, and so
-                              are app.kubernetes.io/name, component, part-of and managed-by.
-                            maxProperties: 64
-                            type: object
-                            x-kubernetes-validations:
-                            - message: spec.backup.job.metadata.labels must not set
-                                this name, which Quorate or Kubernetes sets; choose
-                                another key
-                              messageExpression: '''spec.backup.job.metadata.labels
-                                must not set %s, which Quorate or Kubernetes sets;
-                                choose another key''.format([self.filter(k, k in [''app.kubernetes.io/name'',
-                                ''app.kubernetes.io/component'', ''app.kubernetes.io/part-of'',
-                                ''app.kubernetes.io/managed-by'', ''app.kubernetes.io/created-by'',
-                                ''kubectl.kubernetes.io/default-container'', ''controller-revision-hash'',
-                                ''controller-uid'', ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
-                                || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
-                                || k.startsWith(''batch.kubernetes.io/''))[0]])'
-                              rule: '!self.exists(k, k in [''app.kubernetes.io/name'',
-                                ''app.kubernetes.io/component'', ''app.kubernetes.io/part-of'',
-                                ''app.kubernetes.io/managed-by'', ''app.kubernetes.io/created-by'',
-                                ''kubectl.kubernetes.io/default-container'', ''controller-revision-hash'',
-                                ''controller-uid'', ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
-                                || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
-                                || k.startsWith(''batch.kubernetes.io/''))'
-                            - message: spec.backup.job.metadata.labels must not set
-                                this name, because such a key can grant an identity;
-                                set it in spec.jobs.metadata of the EtcdCluster
-                              messageExpression: '''spec.backup.job.metadata.labels
-                                must not set %s, because such a key can grant an identity;
-                                set it in spec.jobs.metadata of the EtcdCluster''.format([self.filter(k,
-                                (k.contains(''/'') || k == ''aadpodidbinding'') &&
-                                k != ''app.kubernetes.io/version'' && !(k == ''linkerd.io/inject''
-                                && self[k] == ''disabled'') && !(k == ''sidecar.istio.io/inject''
-                                && self[k] == ''false''))[0]])'
-                              rule: '!self.exists(k, (k.contains(''/'') || k == ''aadpodidbinding'')
-                                && k != ''app.kubernetes.io/version'' && !(k == ''linkerd.io/inject''
-                                && self[k] == ''disabled'') && !(k == ''sidecar.istio.io/inject''
-                                && self[k] == ''false''))'
-                            - message: spec.backup.job.metadata.labels must not set
-                                this name, which is no valid key; use a name such
-                                as team or example.com/team
-                              messageExpression: '''spec.backup.job.metadata.labels
-                                must not set %s, which is no valid key; use a name
-                                such as team or example.com/team''.format([self.filter(k,
-                                !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))[0]])'
-                              rule: '!self.exists(k, !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))'
-                        type: object
-                      nodeSelector:
-                        additionalProperties:
-                          maxLength: 63
-                          pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
-                          type: string
-                        description: |-
-                          Labels that a node must have for the pods to run on it. Default: those of the members,
-                          unless `affinity` is set.
-                        maxProperties: 32
-                        type: object
-                      priorityClassName:
-                        description: |-
-                          Name of the PriorityClass of the pods. Default: that of the Kubernetes cluster, not that
-                          of the members. Names that start with system- are not allowed.
-                        maxLength: 253
-                        pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
-                        type: string
-                        x-kubernetes-validations:
-                        - message: job.priorityClassName must not be a system class,
-                            with which a Job could preempt the members and almost
-                            any other pod; choose another class, or remove it
-                          rule: '!self.startsWith(''system-'')'
-                      resources:
-                        description: |-
-                          CPU and memory of each container. Default: requests of 100m CPU and 128Mi
-                          memory, and no limits.
-                        properties:
-                          limits:
-                            additionalProperties:
-                              anyOf:
-                              - type: integer
-                              - type: string
-                              maxLength: 32
-                              maximum: 9007199254740991
-                              minimum: 0
-                              pattern: ^[0-9]{1,19}(\.[0-9]{1,9})?(n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
-                              x-kubernetes-int-or-string: true
-                            description: |-
-                              Limits describes the maximum amount of compute resources allowed.
-                              More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
-                            type: object
-                            x-kubernetes-validations:
-                            - message: 'memory must be at least 16Mi: 512 means bytes,
-                                and 512m thousandths of a byte; use Mi or Gi, such
-                                as 512Mi'
-                              rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
-                                || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
-                                q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''16Mi''))
-                                >= 0)'
-                            - message: 'ephemeral-storage must be at least 1Mi: 512
-                                means bytes, and 512m thousandths of a byte; use Mi
-                                or Gi, such as 512Mi'
-                              rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
-                                || !isQuantity(string(self[''ephemeral-storage'']))
-                                || [quantity(string(self[''ephemeral-storage'']))].all(q,
-                                q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
-                                >= 0)'
-                          requests:
-                            additionalProperties:
-                              anyOf:
-                              - type: integer
-                              - type: string
-                              maxLength: 32
-                              maximum: 9007199254740991
-                              minimum: 0
-                              pattern: ^[0-9]{1,19}(\.[0-9]{1,9})?(n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
-                              x-kubernetes-int-or-string: true
-                            description: |-
-                              Requests describes the minimum amount of compute resources required.
-                              If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
-                              otherwise to an implementation-defined value. Requests cannot exceed Limits.
-                              More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
-                            type: object
-                            x-kubernetes-validations:
-                            - message: 'memory must be at least 1Mi: 512 means bytes,
-                                and 512m thousandths of a byte; use Mi or Gi, such
-                                as 512Mi'
-                              rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
-                                || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
-                                q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
-                                >= 0)'
-                            - message: 'ephemeral-storage must be at least 1Mi: 512
-                                means bytes, and 512m thousandths of a byte; use Mi
-                                or Gi, such as 512Mi'
-                              rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
-                                || !isQuantity(string(self[''ephemeral-storage'']))
-                                || [quantity(string(self[''ephemeral-storage'']))].all(q,
-                                q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
-                                >= 0)'
-                        type: object
-                      schedulerName:
-                        description: 'Name of the scheduler that places the pods.
-                          Default: that of the members.'
-                        maxLength: 253
-                        pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
-                        type: string
-                      securityContext:
-                        description: |-
-                          User, group and fsGroup of the pods. Without `runAsUser`, the platform chooses them.
-                          Profiles, SELinux options and supplemental groups always come from the members.
-                          Default: the security context of the members.
-                        properties:
-                          fsGroup:
-                            description: |-
-                              A special supplemental group that applies to all containers in a pod.
-                              Some volume types allow the Kubelet to change the ownership of that volume
-                              to be owned by the pod:
-
-                              1. The owning GID will be the FSGroup
-                              2. The setgid bit is set (new files created in the volume will be owned by FSGroup)
-                              3. The permission bits are OR'd with rw-rw----
-
-                              If unset, the Kubelet will not modify the ownership and permissions of any volume.
-                              Note that this field cannot be set when spec.os.name is windows.
-                            format: int64
-                            maximum: 9007199254740991
-                            minimum: -9007199254740991
-                            type: integer
-                            x-kubernetes-validations:
-                            - message: must be an integer
-                              rule: type(self) == int
-                          fsGroupChangePolicy:
-                            description: |-
-                              fsGroupChangePolicy defines behavior of changing ownership and permission of the volume
-                              before being exposed inside Pod. This field will only apply to
-                              volume types which support fsGroup based ownership(and permissions).
-                              It will have no effect on ephemeral volume types such as: secret, configmaps
-                              and emptydir.
-                              Valid values are "OnRootMismatch" and "Always". If not specified, "Always" is used.
-                              Note that this field cannot be set when spec.os.name is windows.
-                            type: string
-                          runAsGroup:
-                            description: |-
-                              The GID to run the entrypoint of the container process.
-                              Uses runtime default if unset.
-                              May also be set in SecurityContext.  If set in both SecurityContext and
-                              PodSecurityContext, the value specified in SecurityContext takes precedence
-                              for that container.
-                              Note that this field cannot be set when spec.os.name is windows.
-                            format: int64
-                            maximum: 9007199254740991
-                            minimum: -9007199254740991
-                            type: integer
-                            x-kubernetes-validations:
-                            - message: must be an integer
-                              rule: type(self) == int
-                          runAsNonRoot:
-                            description: |-
-                              Indicates that the container must run as a non-root user.
-                              If true, the Kubelet will validate the image at runtime to ensure that it
-                              does not run as UID 0 (root) and fail to start the container if it does.
-                              If unset or false, no such validation will be performed.
-                              May also be set in SecurityContext.  If set in both SecurityContext and
-                              PodSecurityContext, the value specified in SecurityContext takes precedence.
-                            type: boolean
-                          runAsUser:
-                            description: |-
-                              The UID to run the entrypoint of the container process.
-                              Defaults to user specified in image metadata if unspecified.
-                              May also be set in SecurityContext.  If set in both SecurityContext and
-                              PodSecurityContext, the value specified in SecurityContext takes precedence
-                              for that container.
-                              Note that this field cannot be set when spec.os.name is windows.
-                            format: int64
-                            maximum: 9007199254740991
-                            minimum: -9007199254740991
-                            type: integer
-                            x-kubernetes-validations:
-                            - message: must be an integer
-                              rule: type(self) == int
-                          seccompProfile:
-                            description: |-
-                              The seccomp options to use by the containers in this pod.
-                              Note that this field cannot be set when spec.os.name is windows.
-                            properties:
-                              localhostProfile:
-                                type: string
-                              type:
-                                type: string
-                            required:
-                            - type
-                            type: object
-                        type: object
-                        x-kubernetes-validations:
-                        - message: 'job.securityContext must not ask for root: runAsUser,
-                            runAsGroup and fsGroup must be above 0, and runAsNonRoot
-                            must not be false; correct or remove them'
-                          rule: (!has(self.runAsNonRoot) || self.runAsNonRoot) &&
-                            (!has(self.runAsUser) || self.runAsUser > 0) && (!has(self.runAsGroup)
-                            || self.runAsGroup > 0) && (!has(self.fsGroup) || self.fsGroup
-                            > 0)
-                        - fieldPath: .seccompProfile
-                          message: job.securityContext.seccompProfile.type must be
-                            RuntimeDefault, because only the EtcdCluster can choose
-                            another profile; remove it
-                          rule: '!has(self.seccompProfile) || self.seccompProfile.type
-                            == ''RuntimeDefault'''
-                      tolerations:
-                        description: 'Tolerations to add to those of the members.
-                          Default: none.'
-                        items:
-                          description: |-
-                            The pod this Toleration is attached to tolerates any taint that matches
-                            the triple <key,value,effect> using the matching operator <operator>.
-                          properties:
-                            effect:
-                              description: |-
-                                Effect indicates the taint effect to match. Empty means match all taint effects.
-                                When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
-                              type: string
-                            key:
-                              description: |-
-                                Key is the taint key that the toleration applies to. Empty means match all taint keys.
-                                If the key is empty, operator must be Exists; this combination means to match all values and all keys.
-                              type: string
-                            operator:
-                              description: |-
-                                Operator represents a key's relationship to the value.
-                                Valid operators are Exists, Equal, Lt, and Gt. Defaults to Equal.
-                                Exists is equivalent to wildcard for value, so that a pod can
-                                tolerate all taints of a particular category.
-                                Lt and Gt perform numeric comparisons (requires feature gate TaintTolerationComparisonOperators).
-                              type: string
-                            tolerationSeconds:
-                              description: |-
-                                TolerationSeconds represents the period of time the toleration (which must be
-                                of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default,
-                                it is not set, which means tolerate the taint forever (do not evict). Zero and
-                                negative values will be treated as 0 (evict immediately) by the system.
-                              format: int64
-                              maximum: 9007199254740991
-                              minimum: -9007199254740991
-                              type: integer
-                              x-kubernetes-validations:
-                              - message: must be an integer
-                                rule: type(self) == int
-                            value:
-                              description: |-
-                                Value is the taint value the toleration matches to.
-                                If the operator is Exists, the value should be empty, otherwise just a regular string.
-                              type: string
-                          type: object
-                        maxItems: 64
-                        type: array
-                        x-kubernetes-list-type: atomic
-                    type: object
                   revision:
                     description: 'Restores exactly this revision from the archive.
                       Default: the newest state.'
@@ -1037,6 +186,852 @@ spec:
                 description: 'Only report what the restore would do, and what may
                   be lost. Default: false.'
                 type: boolean
+              job:
+                description: |-
+                  Settings of the pods that read the backup, for source Backup. After a change, delete the
+                  existing Job, and Quorate recreates it. Default: `spec.job` of the EtcdBackup, then that of
+                  the store, then the settings of the members.
+                properties:
+                  affinity:
+                    description: |-
+                      Affinity of the pods; `{}` allows every node. Default: the node affinity of the members,
+                      unless `nodeSelector` is set.
+                    properties:
+                      nodeAffinity:
+                        description: Describes node affinity scheduling rules for
+                          the pod.
+                        properties:
+                          preferredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                preference:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    matchFields:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                                weight:
+                                  format: int32
+                                  maximum: 2147483647
+                                  minimum: -2147483647
+                                  type: integer
+                                  x-kubernetes-validations:
+                                  - message: must be an integer
+                                    rule: type(self) == int
+                              required:
+                              - preference
+                              - weight
+                              type: object
+                            type: array
+                            x-kubernetes-list-type: atomic
+                          requiredDuringSchedulingIgnoredDuringExecution:
+                            properties:
+                              nodeSelectorTerms:
+                                items:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    matchFields:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                                type: array
+                                x-kubernetes-list-type: atomic
+                            required:
+                            - nodeSelectorTerms
+                            type: object
+                            x-kubernetes-map-type: atomic
+                        type: object
+                      podAffinity:
+                        description: Describes pod affinity scheduling rules (e.g.
+                          co-locate this pod in the same node, zone, etc. as some
+                          other pod(s)).
+                        properties:
+                          preferredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                podAffinityTerm:
+                                  properties:
+                                    labelSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: string
+                                          type: object
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                    matchLabelKeys:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    mismatchLabelKeys:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    namespaceSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: string
+                                          type: object
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                    namespaces:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    topologyKey:
+                                      type: string
+                                  required:
+                                  - topologyKey
+                                  type: object
+                                weight:
+                                  format: int32
+                                  maximum: 2147483647
+                                  minimum: -2147483647
+                                  type: integer
+                                  x-kubernetes-validations:
+                                  - message: must be an integer
+                                    rule: type(self) == int
+                              required:
+                              - podAffinityTerm
+                              - weight
+                              type: object
+                            type: array
+                            x-kubernetes-list-type: atomic
+                          requiredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                labelSelector:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    matchLabels:
+                                      additionalProperties:
+                                        type: string
+                                      type: object
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                                matchLabelKeys:
+                                  items:
+                                    type: string
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                mismatchLabelKeys:
+                                  items:
+                                    type: string
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                namespaceSelector:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    matchLabels:
+                                      additionalProperties:
+                                        type: string
+                                      type: object
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                                namespaces:
+                                  items:
+                                    type: string
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                topologyKey:
+                                  type: string
+                              required:
+                              - topologyKey
+                              type: object
+                            type: array
+                            x-kubernetes-list-type: atomic
+                        type: object
+                      podAntiAffinity:
+                        description: Describes pod anti-affinity scheduling rules
+                          (e.g. avoid putting this pod in the same node, zone, etc.
+                          as some other pod(s)).
+                        properties:
+                          preferredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                podAffinityTerm:
+                                  properties:
+                                    labelSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: string
+                                          type: object
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                    matchLabelKeys:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    mismatchLabelKeys:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    namespaceSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: string
+                                          type: object
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                    namespaces:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    topologyKey:
+                                      type: string
+                                  required:
+                                  - topologyKey
+                                  type: object
+                                weight:
+                                  format: int32
+                                  maximum: 2147483647
+                                  minimum: -2147483647
+                                  type: integer
+                                  x-kubernetes-validations:
+                                  - message: must be an integer
+                                    rule: type(self) == int
+                              required:
+                              - podAffinityTerm
+                              - weight
+                              type: object
+                            type: array
+                            x-kubernetes-list-type: atomic
+                          requiredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                labelSelector:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    matchLabels:
+                                      additionalProperties:
+                                        type: string
+                                      type: object
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                                matchLabelKeys:
+                                  items:
+                                    type: string
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                mismatchLabelKeys:
+                                  items:
+                                    type: string
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                namespaceSelector:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    matchLabels:
+                                      additionalProperties:
+                                        type: string
+                                      type: object
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                                namespaces:
+                                  items:
+                                    type: string
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                topologyKey:
+                                  type: string
+                              required:
+                              - topologyKey
+                              type: object
+                            type: array
+                            x-kubernetes-list-type: atomic
+                        type: object
+                    type: object
+                  imagePullSecrets:
+                    description: |-
+                      Secrets in the same namespace with credentials for pulling the images. Default: those of
+                      the members.
+                    items:
+                      description: |-
+                        LocalObjectReference contains enough information to let you locate the
+                        referenced object inside the same namespace.
+                      properties:
+                        name:
+                          default: ""
+                          description: |-
+                            Name of the referent.
+                            This field is effectively required, but due to backwards compatibility is
+                            allowed to be empty. Instances of this type with an empty value here are
+                            almost certainly wrong.
+                            More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                          type: string
+                      type: object
+                      x-kubernetes-map-type: atomic
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
+                  metadata:
+                    description: |-
+                      Labels and annotations to add to the Jobs and their pods. Keys with a prefix, such as
+                      example.com/team, can grant an identity and belong in `spec.jobs.metadata` of the
+                      EtcdCluster. The exceptions are app.kubernetes.io/version, and the keys that turn off the
+                      sidecars of Istio and Linkerd. Default: those inherited from the EtcdCluster.
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: 'Annotations to add, at most 64. Default: none.
+                          The prefix etcd.quorate.dev/ is reserved.'
+                        maxProperties: 64
+                        type: object
+                        x-kubernetes-validations:
+                        - message: spec.job.metadata.annotations must not set this
+                            name, which Quorate or Kubernetes sets; choose another
+                            key
+                          messageExpression: '''spec.job.metadata.annotations must
+                            not set %s, which Quorate or Kubernetes sets; choose another
+                            key''.format([self.filter(k, k in [''app.kubernetes.io/name'',
+                            ''app.kubernetes.io/component'', ''app.kubernetes.io/part-of'',
+                            ''app.kubernetes.io/managed-by'', ''app.kubernetes.io/created-by'',
+                            ''kubectl.kubernetes.io/default-container'', ''controller-revision-hash'',
+                            ''controller-uid'', ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
+                            || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
+                            || k.startsWith(''batch.kubernetes.io/''))[0]])'
+                          rule: '!self.exists(k, k in [''app.kubernetes.io/name'',
+                            ''app.kubernetes.io/component'', ''app.kubernetes.io/part-of'',
+                            ''app.kubernetes.io/managed-by'', ''app.kubernetes.io/created-by'',
+                            ''kubectl.kubernetes.io/default-container'', ''controller-revision-hash'',
+                            ''controller-uid'', ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
+                            || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
+                            || k.startsWith(''batch.kubernetes.io/''))'
+                        - message: spec.job.metadata.annotations must not set this
+                            name, because such a key can grant an identity; set it
+                            in spec.jobs.metadata of the EtcdCluster
+                          messageExpression: '''spec.job.metadata.annotations must
+                            not set %s, because such a key can grant an identity;
+                            set it in spec.jobs.metadata of the EtcdCluster''.format([self.filter(k,
+                            (k.contains(''/'') || k == ''aadpodidbinding'') && k !=
+                            ''app.kubernetes.io/version'' && !(k == ''linkerd.io/inject''
+                            && self[k] == ''disabled'') && !(k == ''sidecar.istio.io/inject''
+                            && self[k] == ''false''))[0]])'
+                          rule: '!self.exists(k, (k.contains(''/'') || k == ''aadpodidbinding'')
+                            && k != ''app.kubernetes.io/version'' && !(k == ''linkerd.io/inject''
+                            && self[k] == ''disabled'') && !(k == ''sidecar.istio.io/inject''
+                            && self[k] == ''false''))'
+                        - message: spec.job.metadata.annotations must not set this
+                            name, which is no valid key; use a name such as team or
+                            example.com/team
+                          messageExpression: '''spec.job.metadata.annotations must
+                            not set %s, which is no valid key; use a name such as
+                            team or example.com/team''.format([self.filter(k, !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))[0]])'
+                          rule: '!self.exists(k, !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))'
+                      labels:
+                        additionalProperties:
+                          maxLength: 63
+                          pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                          type: string
+                        description: |-
+                          Labels to add, at most 64. Default: none. The prefix etcd.quorate.dev/ is reserved, and so
+                          are app.kubernetes.io/name, component, part-of and managed-by.
+                        maxProperties: 64
+                        type: object
+                        x-kubernetes-validations:
+                        - message: spec.job.metadata.labels must not set this name,
+                            which Quorate or Kubernetes sets; choose another key
+                          messageExpression: '''spec.job.metadata.labels must not
+                            set %s, which Quorate or Kubernetes sets; choose another
+                            key''.format([self.filter(k, k in [''app.kubernetes.io/name'',
+                            ''app.kubernetes.io/component'', ''app.kubernetes.io/part-of'',
+                            ''app.kubernetes.io/managed-by'', ''app.kubernetes.io/created-by'',
+                            ''kubectl.kubernetes.io/default-container'', ''controller-revision-hash'',
+                            ''controller-uid'', ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
+                            || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
+                            || k.startsWith(''batch.kubernetes.io/''))[0]])'
+                          rule: '!self.exists(k, k in [''app.kubernetes.io/name'',
+                            ''app.kubernetes.io/component'', ''app.kubernetes.io/part-of'',
+                            ''app.kubernetes.io/managed-by'', ''app.kubernetes.io/created-by'',
+                            ''kubectl.kubernetes.io/default-container'', ''controller-revision-hash'',
+                            ''controller-uid'', ''job-name''] || k.startsWith(''etcd.quorate.dev/'')
+                            || k.startsWith(''apps.kubernetes.io/'') || k.startsWith(''statefulset.kubernetes.io/'')
+                            || k.startsWith(''batch.kubernetes.io/''))'
+                        - message: spec.job.metadata.labels must not set this name,
+                            because such a key can grant an identity; set it in spec.jobs.metadata
+                            of the EtcdCluster
+                          messageExpression: '''spec.job.metadata.labels must not
+                            set %s, because such a key can grant an identity; set
+                            it in spec.jobs.metadata of the EtcdCluster''.format([self.filter(k,
+                            (k.contains(''/'') || k == ''aadpodidbinding'') && k !=
+                            ''app.kubernetes.io/version'' && !(k == ''linkerd.io/inject''
+                            && self[k] == ''disabled'') && !(k == ''sidecar.istio.io/inject''
+                            && self[k] == ''false''))[0]])'
+                          rule: '!self.exists(k, (k.contains(''/'') || k == ''aadpodidbinding'')
+                            && k != ''app.kubernetes.io/version'' && !(k == ''linkerd.io/inject''
+                            && self[k] == ''disabled'') && !(k == ''sidecar.istio.io/inject''
+                            && self[k] == ''false''))'
+                        - message: spec.job.metadata.labels must not set this name,
+                            which is no valid key; use a name such as team or example.com/team
+                          messageExpression: '''spec.job.metadata.labels must not
+                            set %s, which is no valid key; use a name such as team
+                            or example.com/team''.format([self.filter(k, !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))[0]])'
+                          rule: '!self.exists(k, !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))'
+                    type: object
+                  nodeSelector:
+                    additionalProperties:
+                      maxLength: 63
+                      pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                      type: string
+                    description: |-
+                      Labels that a node must have for the pods to run on it. Default: those of the members,
+                      unless `affinity` is set.
+                    maxProperties: 32
+                    type: object
+                  priorityClassName:
+                    description: |-
+                      Name of the PriorityClass of the pods. Default: that of the Kubernetes cluster, not that
+                      of the members. Names that start with system- are not allowed.
+                    maxLength: 253
+                    pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
+                    type: string
+                    x-kubernetes-validations:
+                    - message: job.priorityClassName must not be a system class, with
+                        which a Job could preempt the members and almost any other
+                        pod; choose another class, or remove it
+                      rule: '!self.startsWith(''system-'')'
+                  resources:
+                    description: |-
+                      CPU and memory of each container. Default: requests of 100m CPU and 128Mi
+                      memory, and no limits.
+                    properties:
+                      limits:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          maxLength: 32
+                          maximum: 9007199254740991
+                          minimum: 0
+                          pattern: ^[0-9]{1,19}(\.[0-9]{1,9})?(n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                          x-kubernetes-int-or-string: true
+                        description: |-
+                          Limits describes the maximum amount of compute resources allowed.
+                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                        type: object
+                        x-kubernetes-validations:
+                        - message: 'memory must be at least 16Mi: 512 means bytes,
+                            and 512m thousandths of a byte; use Mi or Gi, such as
+                            512Mi'
+                          rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
+                            || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
+                            q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''16Mi''))
+                            >= 0)'
+                        - message: 'ephemeral-storage must be at least 1Mi: 512 means
+                            bytes, and 512m thousandths of a byte; use Mi or Gi, such
+                            as 512Mi'
+                          rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
+                            || !isQuantity(string(self[''ephemeral-storage''])) ||
+                            [quantity(string(self[''ephemeral-storage'']))].all(q,
+                            q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
+                            >= 0)'
+                      requests:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          maxLength: 32
+                          maximum: 9007199254740991
+                          minimum: 0
+                          pattern: ^[0-9]{1,19}(\.[0-9]{1,9})?(n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                          x-kubernetes-int-or-string: true
+                        description: |-
+                          Requests describes the minimum amount of compute resources required.
+                          If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
+                          otherwise to an implementation-defined value. Requests cannot exceed Limits.
+                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                        type: object
+                        x-kubernetes-validations:
+                        - message: 'memory must be at least 1Mi: 512 means bytes,
+                            and 512m thousandths of a byte; use Mi or Gi, such as
+                            512Mi'
+                          rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
+                            || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
+                            q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
+                            >= 0)'
+                        - message: 'ephemeral-storage must be at least 1Mi: 512 means
+                            bytes, and 512m thousandths of a byte; use Mi or Gi, such
+                            as 512Mi'
+                          rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
+                            || !isQuantity(string(self[''ephemeral-storage''])) ||
+                            [quantity(string(self[''ephemeral-storage'']))].all(q,
+                            q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
+                            >= 0)'
+                    type: object
+                  schedulerName:
+                    description: 'Name of the scheduler that places the pods. Default:
+                      that of the members.'
+                    maxLength: 253
+                    pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
+                    type: string
+                  securityContext:
+                    description: |-
+                      User, group and fsGroup of the pods. Without `runAsUser`, the platform chooses them.
+                      Profiles, SELinux options and supplemental groups always come from the members.
+                      Default: the security context of the members.
+                    properties:
+                      fsGroup:
+                        description: |-
+                          A special supplemental group that applies to all containers in a pod.
+                          Some volume types allow the Kubelet to change the ownership of that volume
+                          to be owned by the pod:
+
+                          1. The owning GID will be the FSGroup
+                          2. The setgid bit is set (new files created in the volume will be owned by FSGroup)
+                          3. The permission bits are OR'd with rw-rw----
+
+                          If unset, the Kubelet will not modify the ownership and permissions of any volume.
+                          Note that this field cannot be set when spec.os.name is windows.
+                        format: int64
+                        maximum: 9007199254740991
+                        minimum: -9007199254740991
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
+                      fsGroupChangePolicy:
+                        description: |-
+                          fsGroupChangePolicy defines behavior of changing ownership and permission of the volume
+                          before being exposed inside Pod. This field will only apply to
+                          volume types which support fsGroup based ownership(and permissions).
+                          It will have no effect on ephemeral volume types such as: secret, configmaps
+                          and emptydir.
+                          Valid values are "OnRootMismatch" and "Always". If not specified, "Always" is used.
+                          Note that this field cannot be set when spec.os.name is windows.
+                        type: string
+                      runAsGroup:
+                        description: |-
+                          The GID to run the entrypoint of the container process.
+                          Uses runtime default if unset.
+                          May also be set in SecurityContext.  If set in both SecurityContext and
+                          PodSecurityContext, the value specified in SecurityContext takes precedence
+                          for that container.
+                          Note that this field cannot be set when spec.os.name is windows.
+                        format: int64
+                        maximum: 9007199254740991
+                        minimum: -9007199254740991
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
+                      runAsNonRoot:
+                        description: |-
+                          Indicates that the container must run as a non-root user.
+                          If true, the Kubelet will validate the image at runtime to ensure that it
+                          does not run as UID 0 (root) and fail to start the container if it does.
+                          If unset or false, no such validation will be performed.
+                          May also be set in SecurityContext.  If set in both SecurityContext and
+                          PodSecurityContext, the value specified in SecurityContext takes precedence.
+                        type: boolean
+                      runAsUser:
+                        description: |-
+                          The UID to run the entrypoint of the container process.
+                          Defaults to user specified in image metadata if unspecified.
+                          May also be set in SecurityContext.  If set in both SecurityContext and
+                          PodSecurityContext, the value specified in SecurityContext takes precedence
+                          for that container.
+                          Note that this field cannot be set when spec.os.name is windows.
+                        format: int64
+                        maximum: 9007199254740991
+                        minimum: -9007199254740991
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
+                      seccompProfile:
+                        description: |-
+                          The seccomp options to use by the containers in this pod.
+                          Note that this field cannot be set when spec.os.name is windows.
+                        properties:
+                          localhostProfile:
+                            type: string
+                          type:
+                            type: string
+                        required:
+                        - type
+                        type: object
+                    type: object
+                    x-kubernetes-validations:
+                    - message: 'job.securityContext must not ask for root: runAsUser,
+                        runAsGroup and fsGroup must be above 0, and runAsNonRoot must
+                        not be false; correct or remove them'
+                      rule: (!has(self.runAsNonRoot) || self.runAsNonRoot) && (!has(self.runAsUser)
+                        || self.runAsUser > 0) && (!has(self.runAsGroup) || self.runAsGroup
+                        > 0) && (!has(self.fsGroup) || self.fsGroup > 0)
+                    - fieldPath: .seccompProfile
+                      message: job.securityContext.seccompProfile.type must be RuntimeDefault,
+                        because only the EtcdCluster can choose another profile; remove
+                        it
+                      rule: '!has(self.seccompProfile) || self.seccompProfile.type
+                        == ''RuntimeDefault'''
+                  tolerations:
+                    description: 'Tolerations to add to those of the members. Default:
+                      none.'
+                    items:
+                      description: |-
+                        The pod this Toleration is attached to tolerates any taint that matches
+                        the triple <key,value,effect> using the matching operator <operator>.
+                      properties:
+                        effect:
+                          description: |-
+                            Effect indicates the taint effect to match. Empty means match all taint effects.
+                            When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
+                          type: string
+                        key:
+                          description: |-
+                            Key is the taint key that the toleration applies to. Empty means match all taint keys.
+                            If the key is empty, operator must be Exists; this combination means to match all values and all keys.
+                          type: string
+                        operator:
+                          description: |-
+                            Operator represents a key's relationship to the value.
+                            Valid operators are Exists, Equal, Lt, and Gt. Defaults to Equal.
+                            Exists is equivalent to wildcard for value, so that a pod can
+                            tolerate all taints of a particular category.
+                            Lt and Gt perform numeric comparisons (requires feature gate TaintTolerationComparisonOperators).
+                          type: string
+                        tolerationSeconds:
+                          description: |-
+                            TolerationSeconds represents the period of time the toleration (which must be
+                            of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default,
+                            it is not set, which means tolerate the taint forever (do not evict). Zero and
+                            negative values will be treated as 0 (evict immediately) by the system.
+                          format: int64
+                          maximum: 9007199254740991
+                          minimum: -9007199254740991
+                          type: integer
+                          x-kubernetes-validations:
+                          - message: must be an integer
+                            rule: type(self) == int
+                        value:
+                          description: |-
+                            Value is the taint value the toleration matches to.
+                            If the operator is Exists, the value should be empty, otherwise just a regular string.
+                          type: string
+                      type: object
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
               keepOldFor:
                 description: |-
                   How long the volumes with the old data are kept after the cluster is Ready again, such
@@ -1063,10 +1058,10 @@ spec:
                 maxItems: 16
                 type: array
                 x-kubernetes-list-type: set
-              replacesTimeline:
+              replacesClusterID:
                 description: |-
-                  The timeline whose data is replaced: `status.clusterID` of the EtcdCluster. Every restore
-                  starts a new timeline, so an outdated EtcdRestore cannot replace newer data: it fails
+                  `status.clusterID` of the EtcdCluster whose data is replaced. Every restore gives the
+                  cluster a new ID, so an outdated EtcdRestore cannot replace newer data: it fails
                   permanently. Without this field nothing is changed, and the condition Complete shows the
                   line to add. A dry run does not need it. No default.
                 maxLength: 16
@@ -1094,6 +1089,10 @@ spec:
               message: spec.lostMembers is only allowed with source Survivor; remove
                 it
               rule: self.source == 'Survivor' || !has(self.lostMembers)
+            - fieldPath: .job
+              message: spec.job is only allowed with source Backup, because no Job
+                runs otherwise; remove it
+              rule: self.source == 'Backup' || !has(self.job)
             - message: spec.clusterName and spec.source are immutable; create another
                 EtcdRestore
               rule: self.clusterName == oldSelf.clusterName && self.source == oldSelf.source
@@ -1128,11 +1127,11 @@ spec:
                 already started; to cancel it, delete the EtcdRestore
               rule: '!(has(self.dryRun) && self.dryRun) || (has(oldSelf.dryRun) &&
                 oldSelf.dryRun)'
-            - fieldPath: .replacesTimeline
-              message: spec.replacesTimeline is immutable once it is set; create another
-                EtcdRestore
-              rule: '!has(oldSelf.replacesTimeline) || has(self.replacesTimeline)
-                && self.replacesTimeline == oldSelf.replacesTimeline'
+            - fieldPath: .replacesClusterID
+              message: spec.replacesClusterID is immutable once it is set; create
+                another EtcdRestore
+              rule: '!has(oldSelf.replacesClusterID) || has(self.replacesClusterID)
+                && self.replacesClusterID == oldSelf.replacesClusterID'
           status:
             default: {}
             description: Progress and result of the restore.
@@ -1271,8 +1270,8 @@ spec:
                 x-kubernetes-list-type: map
               formerClusterID:
                 description: |-
-                  The cluster's ID before the restore, as etcd prints it. For a dry run, the timeline that
-                  would be replaced.
+                  The cluster's ID before the restore, as etcd prints it. For a dry run, the value
+                  for `spec.replacesClusterID`.
                 maxLength: 32
                 type: string
               keptUntil:

@@ -12,6 +12,9 @@ type BackupRecordApplyConfiguration struct {
 	JobUID *string `json:"jobUID,omitempty"`
 	// True if a Job may have deleted part of the data.
 	MaybePartlyDeleted *bool `json:"maybePartlyDeleted,omitempty"`
+	// The pod settings that the backup's Job inherited from the EtcdCluster, without environment
+	// variables. Jobs use them after the EtcdCluster was deleted.
+	JobDefaults *PodTemplateApplyConfiguration `json:"jobDefaults,omitempty"`
 }
 
 // BackupRecordApplyConfiguration constructs a declarative configuration of the BackupRecord type for use with
@@ -33,5 +36,13 @@ func (b *BackupRecordApplyConfiguration) WithJobUID(value string) *BackupRecordA
 // If called multiple times, the MaybePartlyDeleted field is set to the value of the last call.
 func (b *BackupRecordApplyConfiguration) WithMaybePartlyDeleted(value bool) *BackupRecordApplyConfiguration {
 	b.MaybePartlyDeleted = &value
+	return b
+}
+
+// WithJobDefaults sets the JobDefaults field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the JobDefaults field is set to the value of the last call.
+func (b *BackupRecordApplyConfiguration) WithJobDefaults(value *PodTemplateApplyConfiguration) *BackupRecordApplyConfiguration {
+	b.JobDefaults = value
 	return b
 }

@@ -41,10 +41,6 @@ type BackupSelectorApplyConfiguration struct {
 	At *string `json:"at,omitempty"`
 	// Restores exactly this revision from the archive. Default: the newest state.
 	Revision *int64 `json:"revision,omitempty"`
-	// Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup, then
-	// that of the store, then the cluster's settings. In an EtcdRestore, this is the only field
-	// here that you can change; then delete the existing Job, and Quorate recreates it.
-	Job *JobTemplateApplyConfiguration `json:"job,omitempty"`
 }
 
 // BackupSelectorApplyConfiguration constructs a declarative configuration of the BackupSelector type for use with
@@ -140,13 +136,5 @@ func (b *BackupSelectorApplyConfiguration) WithAt(value string) *BackupSelectorA
 // If called multiple times, the Revision field is set to the value of the last call.
 func (b *BackupSelectorApplyConfiguration) WithRevision(value int64) *BackupSelectorApplyConfiguration {
 	b.Revision = &value
-	return b
-}
-
-// WithJob sets the Job field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Job field is set to the value of the last call.
-func (b *BackupSelectorApplyConfiguration) WithJob(value *JobTemplateApplyConfiguration) *BackupSelectorApplyConfiguration {
-	b.Job = value
 	return b
 }

@@ -21,6 +21,9 @@ type BootstrapApplyConfiguration struct {
 	// sets and removes this field. The operator only reads that etcd, and the members wait until
 	// the command has stopped its writes. Default: none.
 	From *BootstrapSourceApplyConfiguration `json:"from,omitempty"`
+	// Settings of the pod that delivers the data of `restore` or `from`. Default: for a backup,
+	// `spec.job` of its EtcdBackup, then that of its store; otherwise the settings of the members.
+	Job *JobTemplateApplyConfiguration `json:"job,omitempty"`
 	// What to do if the store answers that it has no backup of the cluster. With StartEmpty,
 	// the same manifest serves the first day and a disaster. A store that is down, refuses access or
 	// does not exist never counts as empty. Default: Fail.
@@ -50,6 +53,14 @@ func (b *BootstrapApplyConfiguration) WithRestore(value *BackupSelectorApplyConf
 // If called multiple times, the From field is set to the value of the last call.
 func (b *BootstrapApplyConfiguration) WithFrom(value *BootstrapSourceApplyConfiguration) *BootstrapApplyConfiguration {
 	b.From = value
+	return b
+}
+
+// WithJob sets the Job field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Job field is set to the value of the last call.
+func (b *BootstrapApplyConfiguration) WithJob(value *JobTemplateApplyConfiguration) *BootstrapApplyConfiguration {
+	b.Job = value
 	return b
 }
 

@@ -13,8 +13,6 @@ type BootstrapSourceApplyConfiguration struct {
 	// If Quorate runs the source: the ID of its timeline, and of those that it superseded. A
 	// recovery from a store that both clusters use then prefers this cluster. Default: none.
 	Replaces []string `json:"replaces,omitempty"`
-	// Settings for the pod that copies the data. Default: those of the members.
-	Job *JobTemplateApplyConfiguration `json:"job,omitempty"`
 }
 
 // BootstrapSourceApplyConfiguration constructs a declarative configuration of the BootstrapSource type for use with
@@ -38,13 +36,5 @@ func (b *BootstrapSourceApplyConfiguration) WithReplaces(values ...string) *Boot
 	for i := range values {
 		b.Replaces = append(b.Replaces, values[i])
 	}
-	return b
-}
-
-// WithJob sets the Job field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Job field is set to the value of the last call.
-func (b *BootstrapSourceApplyConfiguration) WithJob(value *JobTemplateApplyConfiguration) *BootstrapSourceApplyConfiguration {
-	b.Job = value
 	return b
 }

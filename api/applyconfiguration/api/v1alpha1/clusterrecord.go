@@ -37,6 +37,8 @@ type ClusterRecordApplyConfiguration struct {
 	Rewind *RewindApplyConfiguration `json:"rewind,omitempty"`
 	// The alarm with which a move has stopped the cluster's writes. It stays while no member runs.
 	Fence *string `json:"fence,omitempty"`
+	// The move to this cluster. It is set together with `status.move`.
+	Move *MoveRecordApplyConfiguration `json:"move,omitempty"`
 	// What the users were last reconciled with. Not set while authentication is unmanaged.
 	Auth *AuthRecordApplyConfiguration `json:"auth,omitempty"`
 	// Whether Quorate has ever managed the users. If so, it revokes deleted EtcdUsers also while
@@ -152,6 +154,14 @@ func (b *ClusterRecordApplyConfiguration) WithRewind(value *RewindApplyConfigura
 // If called multiple times, the Fence field is set to the value of the last call.
 func (b *ClusterRecordApplyConfiguration) WithFence(value string) *ClusterRecordApplyConfiguration {
 	b.Fence = &value
+	return b
+}
+
+// WithMove sets the Move field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Move field is set to the value of the last call.
+func (b *ClusterRecordApplyConfiguration) WithMove(value *MoveRecordApplyConfiguration) *ClusterRecordApplyConfiguration {
+	b.Move = value
 	return b
 }
 

@@ -3,6 +3,7 @@
 package v1alpha1
 
 import (
+	apiv1alpha1 "github.com/quorate/quorate/api/v1alpha1"
 	resource "k8s.io/apimachinery/pkg/api/resource"
 	v1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
@@ -14,9 +15,10 @@ import (
 // A database that has reached its quota is defragmented without waiting for the thresholds
 // or the schedule.
 type DefragmentationApplyConfiguration struct {
-	// Whether to turn off defragmentation, except when etcd rejects writes because the
-	// database is full. Default: false.
-	Disabled *bool `json:"disabled,omitempty"`
+	// WhenNeeded defragments a member that has reached `freePercent` and `minFree`, when `schedule`
+	// allows it. WhenFull defragments only when etcd rejects writes because the database is full.
+	// `kubectl quorate defrag` works with both. Default: WhenNeeded.
+	Policy *apiv1alpha1.DefragmentationPolicy `json:"policy,omitempty"`
 	// Minimum share of the database that must be free for defragmentation to start, in
 	// percent; between 10 and 90. Default: 45.
 	FreePercent *int32 `json:"freePercent,omitempty"`
@@ -40,11 +42,11 @@ func Defragmentation() *DefragmentationApplyConfiguration {
 	return &DefragmentationApplyConfiguration{}
 }
 
-// WithDisabled sets the Disabled field in the declarative configuration to the given value
+// WithPolicy sets the Policy field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Disabled field is set to the value of the last call.
-func (b *DefragmentationApplyConfiguration) WithDisabled(value bool) *DefragmentationApplyConfiguration {
-	b.Disabled = &value
+// If called multiple times, the Policy field is set to the value of the last call.
+func (b *DefragmentationApplyConfiguration) WithPolicy(value apiv1alpha1.DefragmentationPolicy) *DefragmentationApplyConfiguration {
+	b.Policy = &value
 	return b
 }
 

@@ -51,10 +51,10 @@ type EtcdBackupScheduleSpecApplyConfiguration struct {
 	// Regular drills: the newest backup is restored into a temporary cluster and
 	// compared. Default: none.
 	Drill *BackupDrillApplyConfiguration `json:"drill,omitempty"`
-	// IDs from status.storedLineages that you know about. If the store has backups under the
-	// cluster's name from a lineage that the cluster does not continue, BackupHealthy is False
-	// until you list it here. This deletes nothing. Default: none.
-	AcknowledgedLineages []string `json:"acknowledgedLineages,omitempty"`
+	// IDs of other clusters with this name whose backups you know about, such as a cluster that
+	// was deleted and created again empty. While the store has such backups, BackupHealthy is
+	// False, and its message shows the ID to list here. This deletes nothing. Default: none.
+	AcknowledgedClusterIDs []string `json:"acknowledgedClusterIDs,omitempty"`
 }
 
 // EtcdBackupScheduleSpecApplyConfiguration constructs a declarative configuration of the EtcdBackupScheduleSpec type for use with
@@ -167,12 +167,12 @@ func (b *EtcdBackupScheduleSpecApplyConfiguration) WithDrill(value *BackupDrillA
 	return b
 }
 
-// WithAcknowledgedLineages adds the given value to the AcknowledgedLineages field in the declarative configuration
+// WithAcknowledgedClusterIDs adds the given value to the AcknowledgedClusterIDs field in the declarative configuration
 // and returns the receiver, so that objects can be build by chaining "With" function invocations.
-// If called multiple times, values provided by each call will be appended to the AcknowledgedLineages field.
-func (b *EtcdBackupScheduleSpecApplyConfiguration) WithAcknowledgedLineages(values ...string) *EtcdBackupScheduleSpecApplyConfiguration {
+// If called multiple times, values provided by each call will be appended to the AcknowledgedClusterIDs field.
+func (b *EtcdBackupScheduleSpecApplyConfiguration) WithAcknowledgedClusterIDs(values ...string) *EtcdBackupScheduleSpecApplyConfiguration {
 	for i := range values {
-		b.AcknowledgedLineages = append(b.AcknowledgedLineages, values[i])
+		b.AcknowledgedClusterIDs = append(b.AcknowledgedClusterIDs, values[i])
 	}
 	return b
 }

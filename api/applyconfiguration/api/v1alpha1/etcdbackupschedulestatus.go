@@ -34,9 +34,9 @@ type EtcdBackupScheduleStatusApplyConfiguration struct {
 	Recovery *RecoveryCheckApplyConfiguration `json:"recovery,omitempty"`
 	// Number of the cluster's backups in the store whose private key is not in the store's Secret, as of the last check.
 	UnreadableBackups *int32 `json:"unreadableBackups,omitempty"`
-	// The lineages that have backups under the cluster's name in the store, as of the last
-	// successful check. At most 8: first the timelines with a `relation`, then the newest.
-	StoredLineages []StoredLineageApplyConfiguration `json:"storedLineages,omitempty"`
+	// The clusters that have backups under this cluster's name in the store, as of the last
+	// successful check. At most 8: first those with a `relation`, then the newest.
+	StoredClusters []StoredClusterApplyConfiguration `json:"storedClusters,omitempty"`
 	// Names of the backups in progress.
 	Active []string `json:"active,omitempty"`
 	// When the next backup starts, including jitter. Empty if none is scheduled.
@@ -141,15 +141,15 @@ func (b *EtcdBackupScheduleStatusApplyConfiguration) WithUnreadableBackups(value
 	return b
 }
 
-// WithStoredLineages adds the given value to the StoredLineages field in the declarative configuration
+// WithStoredClusters adds the given value to the StoredClusters field in the declarative configuration
 // and returns the receiver, so that objects can be build by chaining "With" function invocations.
-// If called multiple times, values provided by each call will be appended to the StoredLineages field.
-func (b *EtcdBackupScheduleStatusApplyConfiguration) WithStoredLineages(values ...*StoredLineageApplyConfiguration) *EtcdBackupScheduleStatusApplyConfiguration {
+// If called multiple times, values provided by each call will be appended to the StoredClusters field.
+func (b *EtcdBackupScheduleStatusApplyConfiguration) WithStoredClusters(values ...*StoredClusterApplyConfiguration) *EtcdBackupScheduleStatusApplyConfiguration {
 	for i := range values {
 		if values[i] == nil {
-			panic("nil value passed to WithStoredLineages")
+			panic("nil value passed to WithStoredClusters")
 		}
-		b.StoredLineages = append(b.StoredLineages, *values[i])
+		b.StoredClusters = append(b.StoredClusters, *values[i])
 	}
 	return b
 }

@@ -72,9 +72,6 @@ type EtcdBackupStatusApplyConfiguration struct {
 	EtcdVersion *string `json:"etcdVersion,omitempty"`
 	// The operator that manages this backup, as namespace/name.
 	Operator *string `json:"operator,omitempty"`
-	// The pod settings that the backup's Job inherited from the EtcdCluster, without environment
-	// variables. Jobs use them after the EtcdCluster was deleted.
-	JobDefaults *PodTemplateApplyConfiguration `json:"jobDefaults,omitempty"`
 	// The operator's private bookkeeping. It can change in any release: do not read or edit it.
 	Record *BackupRecordApplyConfiguration `json:"record,omitempty"`
 }
@@ -292,14 +289,6 @@ func (b *EtcdBackupStatusApplyConfiguration) WithEtcdVersion(value string) *Etcd
 // If called multiple times, the Operator field is set to the value of the last call.
 func (b *EtcdBackupStatusApplyConfiguration) WithOperator(value string) *EtcdBackupStatusApplyConfiguration {
 	b.Operator = &value
-	return b
-}
-
-// WithJobDefaults sets the JobDefaults field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the JobDefaults field is set to the value of the last call.
-func (b *EtcdBackupStatusApplyConfiguration) WithJobDefaults(value *PodTemplateApplyConfiguration) *EtcdBackupStatusApplyConfiguration {
-	b.JobDefaults = value
 	return b
 }
 

@@ -25,8 +25,6 @@ type EtcdBackupStoreStatusApplyConfiguration struct {
 	PublicKey *string `json:"publicKey,omitempty"`
 	// The operator that checks this store, as namespace/name.
 	Operator *string `json:"operator,omitempty"`
-	// What the operator gives its Jobs. `kubectl quorate` gives the same to the Job that reads this store.
-	Jobs *OperatorJobSettingsApplyConfiguration `json:"jobs,omitempty"`
 	// The operator's private bookkeeping. It can change in any release: do not read or edit it.
 	Record *StoreRecordApplyConfiguration `json:"record,omitempty"`
 }
@@ -92,14 +90,6 @@ func (b *EtcdBackupStoreStatusApplyConfiguration) WithPublicKey(value string) *E
 // If called multiple times, the Operator field is set to the value of the last call.
 func (b *EtcdBackupStoreStatusApplyConfiguration) WithOperator(value string) *EtcdBackupStoreStatusApplyConfiguration {
 	b.Operator = &value
-	return b
-}
-
-// WithJobs sets the Jobs field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Jobs field is set to the value of the last call.
-func (b *EtcdBackupStoreStatusApplyConfiguration) WithJobs(value *OperatorJobSettingsApplyConfiguration) *EtcdBackupStoreStatusApplyConfiguration {
-	b.Jobs = value
 	return b
 }
 

@@ -24,8 +24,8 @@ type EtcdClusterSpecApplyConfiguration struct {
 	// with CAs that Quorate creates for this cluster only. `tls: {}` is the same as omitting
 	// the field.
 	TLS *TLSApplyConfiguration `json:"tls,omitempty"`
-	// etcd's own authentication, which EtcdUsers need. It requires TLS. Default: Quorate leaves
-	// authentication and all users as they are.
+	// etcd's own authentication, which EtcdUsers need. Default: Quorate leaves authentication
+	// and all users as they are.
 	Auth *AuthApplyConfiguration `json:"auth,omitempty"`
 	// Which connections the cluster's NetworkPolicies allow, if the network enforces them.
 	// Changing it restarts nothing. Default: any client can connect, and egress is left as it is.

@@ -10,23 +10,27 @@ import (
 // with apply.
 //
 // EtcdRestoreSpec specifies which cluster to restore, and from what. `clusterName`,
-// `source` and `backup` (except `backup.job`) are immutable. After creation, `dryRun` can
-// be turned off, but not on, and `replacesTimeline` can be added, but not changed.
+// `source` and `backup` are immutable. After creation, `dryRun` can be turned off, but not
+// on, and `replacesClusterID` can be added, but not changed.
 type EtcdRestoreSpecApplyConfiguration struct {
 	// Name of the EtcdCluster whose data is replaced, in the same namespace. No
 	// default.
 	ClusterName *string `json:"clusterName,omitempty"`
-	// The timeline whose data is replaced: `status.clusterID` of the EtcdCluster. Every restore
-	// starts a new timeline, so an outdated EtcdRestore cannot replace newer data: it fails
+	// `status.clusterID` of the EtcdCluster whose data is replaced. Every restore gives the
+	// cluster a new ID, so an outdated EtcdRestore cannot replace newer data: it fails
 	// permanently. Without this field nothing is changed, and the condition Complete shows the
 	// line to add. A dry run does not need it. No default.
-	ReplacesTimeline *string `json:"replacesTimeline,omitempty"`
+	ReplacesClusterID *string `json:"replacesClusterID,omitempty"`
 	// Where the data comes from. Backup: the backup specified in `backup`; all pods are
 	// stopped, and the cluster is formed again on new volumes. Survivor: the remaining member
 	// with the most complete log; fails permanently if the cluster has a quorum. No default.
 	Source *apiv1alpha1.RestoreSourceType `json:"source,omitempty"`
 	// The backup to restore, for source Backup; `{}` is the newest one in the cluster's store. No default.
 	Backup *BackupSelectorApplyConfiguration `json:"backup,omitempty"`
+	// Settings of the pods that read the backup, for source Backup. After a change, delete the
+	// existing Job, and Quorate recreates it. Default: `spec.job` of the EtcdBackup, then that of
+	// the store, then the settings of the members.
+	Job *JobTemplateApplyConfiguration `json:"job,omitempty"`
 	// IDs of permanently lost members, as etcd prints them, for source Survivor. Only needed
 	// for members that Quorate cannot prove to be lost. They must never run again.
 	// Default: none.
@@ -53,11 +57,11 @@ func (b *EtcdRestoreSpecApplyConfiguration) WithClusterName(value string) *EtcdR
 	return b
 }
 
-// WithReplacesTimeline sets the ReplacesTimeline field in the declarative configuration to the given value
+// WithReplacesClusterID sets the ReplacesClusterID field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the ReplacesTimeline field is set to the value of the last call.
-func (b *EtcdRestoreSpecApplyConfiguration) WithReplacesTimeline(value string) *EtcdRestoreSpecApplyConfiguration {
-	b.ReplacesTimeline = &value
+// If called multiple times, the ReplacesClusterID field is set to the value of the last call.
+func (b *EtcdRestoreSpecApplyConfiguration) WithReplacesClusterID(value string) *EtcdRestoreSpecApplyConfiguration {
+	b.ReplacesClusterID = &value
 	return b
 }
 
@@ -74,6 +78,14 @@ func (b *EtcdRestoreSpecApplyConfiguration) WithSource(value apiv1alpha1.Restore
 // If called multiple times, the Backup field is set to the value of the last call.
 func (b *EtcdRestoreSpecApplyConfiguration) WithBackup(value *BackupSelectorApplyConfiguration) *EtcdRestoreSpecApplyConfiguration {
 	b.Backup = value
+	return b
+}
+
+// WithJob sets the Job field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Job field is set to the value of the last call.
+func (b *EtcdRestoreSpecApplyConfiguration) WithJob(value *JobTemplateApplyConfiguration) *EtcdRestoreSpecApplyConfiguration {
+	b.Job = value
 	return b
 }
 

@@ -25,8 +25,8 @@ type EtcdRestoreStatusApplyConfiguration struct {
 	StartTime *metav1.Time `json:"startTime,omitempty"`
 	// When the cluster was Ready again.
 	CompletionTime *metav1.Time `json:"completionTime,omitempty"`
-	// The cluster's ID before the restore, as etcd prints it. For a dry run, the timeline that
-	// would be replaced.
+	// The cluster's ID before the restore, as etcd prints it. For a dry run, the value
+	// for `spec.replacesClusterID`.
 	FormerClusterID *string `json:"formerClusterID,omitempty"`
 	// The cluster's ID after the restore.
 	ClusterID *string `json:"clusterID,omitempty"`

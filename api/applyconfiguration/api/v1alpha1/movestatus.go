@@ -11,15 +11,10 @@ import (
 //
 // MoveStatus is the state of a move from `spec.bootstrap.from` to this cluster.
 type MoveStatusApplyConfiguration struct {
-	// Member ID, in hexadecimal, of the CORRUPT alarm that must stop the writes of the source.
-	// The members start only on a copy that contains this alarm.
-	Fence *string `json:"fence,omitempty"`
 	// The step that the move has reached.
 	Phase *apiv1alpha1.MovePhase `json:"phase,omitempty"`
 	// Size of the copy, in bytes. Not set until a copy has begun.
 	SizeBytes *int64 `json:"sizeBytes,omitempty"`
-	// While the phase is Rehearsed, how long the rehearsal's copy took, in milliseconds.
-	CopyMillis *int64 `json:"copyMillis,omitempty"`
 	// The last revision of the source, at which this cluster begins. Not set before the phase Fenced.
 	Revision *int64 `json:"revision,omitempty"`
 }
@@ -28,14 +23,6 @@ type MoveStatusApplyConfiguration struct {
 // apply.
 func MoveStatus() *MoveStatusApplyConfiguration {
 	return &MoveStatusApplyConfiguration{}
-}
-
-// WithFence sets the Fence field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Fence field is set to the value of the last call.
-func (b *MoveStatusApplyConfiguration) WithFence(value string) *MoveStatusApplyConfiguration {
-	b.Fence = &value
-	return b
 }
 
 // WithPhase sets the Phase field in the declarative configuration to the given value
@@ -51,14 +38,6 @@ func (b *MoveStatusApplyConfiguration) WithPhase(value apiv1alpha1.MovePhase) *M
 // If called multiple times, the SizeBytes field is set to the value of the last call.
 func (b *MoveStatusApplyConfiguration) WithSizeBytes(value int64) *MoveStatusApplyConfiguration {
 	b.SizeBytes = &value
-	return b
-}
-
-// WithCopyMillis sets the CopyMillis field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the CopyMillis field is set to the value of the last call.
-func (b *MoveStatusApplyConfiguration) WithCopyMillis(value int64) *MoveStatusApplyConfiguration {
-	b.CopyMillis = &value
 	return b
 }
 

@@ -9,6 +9,8 @@ package v1alpha1
 type StoreRecordApplyConfiguration struct {
 	// The inputs of the last check. If one of them changes, the store is checked again.
 	LastCheckInputs *InputHashesApplyConfiguration `json:"lastCheckInputs,omitempty"`
+	// What the operator gives its Jobs. `kubectl quorate` gives the same to the Job that reads this store.
+	Jobs *OperatorJobSettingsApplyConfiguration `json:"jobs,omitempty"`
 }
 
 // StoreRecordApplyConfiguration constructs a declarative configuration of the StoreRecord type for use with
@@ -22,5 +24,13 @@ func StoreRecord() *StoreRecordApplyConfiguration {
 // If called multiple times, the LastCheckInputs field is set to the value of the last call.
 func (b *StoreRecordApplyConfiguration) WithLastCheckInputs(value *InputHashesApplyConfiguration) *StoreRecordApplyConfiguration {
 	b.LastCheckInputs = value
+	return b
+}
+
+// WithJobs sets the Jobs field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Jobs field is set to the value of the last call.
+func (b *StoreRecordApplyConfiguration) WithJobs(value *OperatorJobSettingsApplyConfiguration) *StoreRecordApplyConfiguration {
+	b.Jobs = value
 	return b
 }

@@ -6,16 +6,16 @@ import (
 	v1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// StoredLineageApplyConfiguration represents a declarative configuration of the StoredLineage type for use
+// StoredClusterApplyConfiguration represents a declarative configuration of the StoredCluster type for use
 // with apply.
 //
-// StoredLineage describes the newest backup of one lineage in a store.
-type StoredLineageApplyConfiguration struct {
-	// ID of the lineage, in hexadecimal digits.
+// StoredCluster describes the newest backup of one cluster in a store.
+type StoredClusterApplyConfiguration struct {
+	// The ID that the cluster had before any restore, in hexadecimal digits. With a `relation`, it equals `timeline`.
 	ID *string `json:"id,omitempty"`
 	// ID of the timeline of the newest backup.
 	Timeline *string `json:"timeline,omitempty"`
-	// Set for a timeline of the cluster's own lineage, whose ID is then in `id` too. Descendant: another
+	// Set for a timeline that shares its origin with this cluster. Descendant: another
 	// cluster was restored from this one, and writes under its name. Skipped: this cluster
 	// began with older data of that timeline than this store has.
 	Relation *string `json:"relation,omitempty"`
@@ -23,16 +23,16 @@ type StoredLineageApplyConfiguration struct {
 	LastBackupTime *v1.Time `json:"lastBackupTime,omitempty"`
 }
 
-// StoredLineageApplyConfiguration constructs a declarative configuration of the StoredLineage type for use with
+// StoredClusterApplyConfiguration constructs a declarative configuration of the StoredCluster type for use with
 // apply.
-func StoredLineage() *StoredLineageApplyConfiguration {
-	return &StoredLineageApplyConfiguration{}
+func StoredCluster() *StoredClusterApplyConfiguration {
+	return &StoredClusterApplyConfiguration{}
 }
 
 // WithID sets the ID field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the ID field is set to the value of the last call.
-func (b *StoredLineageApplyConfiguration) WithID(value string) *StoredLineageApplyConfiguration {
+func (b *StoredClusterApplyConfiguration) WithID(value string) *StoredClusterApplyConfiguration {
 	b.ID = &value
 	return b
 }
@@ -40,7 +40,7 @@ func (b *StoredLineageApplyConfiguration) WithID(value string) *StoredLineageApp
 // WithTimeline sets the Timeline field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Timeline field is set to the value of the last call.
-func (b *StoredLineageApplyConfiguration) WithTimeline(value string) *StoredLineageApplyConfiguration {
+func (b *StoredClusterApplyConfiguration) WithTimeline(value string) *StoredClusterApplyConfiguration {
 	b.Timeline = &value
 	return b
 }
@@ -48,7 +48,7 @@ func (b *StoredLineageApplyConfiguration) WithTimeline(value string) *StoredLine
 // WithRelation sets the Relation field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Relation field is set to the value of the last call.
-func (b *StoredLineageApplyConfiguration) WithRelation(value string) *StoredLineageApplyConfiguration {
+func (b *StoredClusterApplyConfiguration) WithRelation(value string) *StoredClusterApplyConfiguration {
 	b.Relation = &value
 	return b
 }
@@ -56,7 +56,7 @@ func (b *StoredLineageApplyConfiguration) WithRelation(value string) *StoredLine
 // WithLastBackupTime sets the LastBackupTime field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the LastBackupTime field is set to the value of the last call.
-func (b *StoredLineageApplyConfiguration) WithLastBackupTime(value v1.Time) *StoredLineageApplyConfiguration {
+func (b *StoredClusterApplyConfiguration) WithLastBackupTime(value v1.Time) *StoredClusterApplyConfiguration {
 	b.LastBackupTime = &value
 	return b
 }
