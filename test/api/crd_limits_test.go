@@ -42,7 +42,7 @@ func TestCRDLimits(t *testing.T) {
 		rule := "below 10.0%" // The server names only expressions that cost at least 1% of maxCRDCost.
 		if costliest != "" {
 			rest, _ := measureCost(t, withoutExpression(t, crd, costliest))
-			rule = formatPercent(total-rest, maxExpressionCost) + " " + shortenSchemaPath.Replace(costliest)
+			rule = formatPercent(total-rest, maxExpressionCost)
 		}
 		fmt.Fprintf(table, "%s\t%s %d\t%s\t%s\n",
 			crd.Spec.Names.Kind, formatPercent(size, validation.TotalAnnotationSizeLimitB), size, formatPercent(total, maxCRDCost), rule)
@@ -150,7 +150,6 @@ func measureCost(t *testing.T, crd *apiextensionsv1.CustomResourceDefinition) (t
 var (
 	schemaStepPattern = regexp.MustCompile(`\.properties\[(\w+)\]|\.items|\.additionalProperties`)
 	expressionPattern = regexp.MustCompile(`\.x-kubernetes-validations\[(\d+)\]\.(rule|messageExpression)$`)
-	shortenSchemaPath = strings.NewReplacer("spec.validation.openAPIV3Schema", "", "properties[", "", "].", ".", ".x-kubernetes-validations[", " #")
 )
 
 // withoutExpression returns a copy of a CRD in which the expression at a path from measureCost is a constant, which costs nothing.

@@ -71,6 +71,7 @@ spec:
           name: control
           readOnly: true
       enableServiceLinks: false
+      priorityClassName: moves
       restartPolicy: Never
       securityContext:
         fsGroup: 65532
