@@ -79,7 +79,7 @@ func TestStoreReportsJobSettings(t *testing.T) {
 	f.createStore(mainStore, bucketURL)
 	f.wantStoreReady(metav1.ConditionFalse, "SecretInvalid")
 	got := f.getStore().Status
-	if got.Jobs.Image != f.Actor.BackupImage || got.Jobs.Proxy["HTTPS_PROXY"] != "http://proxy:3128" || strings.Contains(fmt.Sprint(got), "hunter2") {
+	if jobs := got.Record.Jobs; jobs.Image != f.Actor.BackupImage || jobs.Proxy["HTTPS_PROXY"] != "http://proxy:3128" || strings.Contains(fmt.Sprint(got), "hunter2") {
 		t.Errorf("the status is %+v", got)
 	}
 }

@@ -48,7 +48,7 @@ func TestKindWithoutDocker(t *testing.T) {
 }
 
 func TestCurrentContextSparesTheUsersCluster(t *testing.T) {
-	installFakeCommand(t, "kubectl", `case $2 in current-context) echo prod ;; etcd) echo "$LABELLED" ;; *) echo "$EXISTING" ;; esac`)
+	installFakeCommand(t, "kubectl", `case $2 in current-context) echo prod ;; etcdclusters) echo "$LABELLED" ;; *) echo "$EXISTING" ;; esac`)
 	if err := checkCurrentContext(t.Context()); err != nil {
 		t.Errorf("an empty namespace: %v", err)
 	}
