@@ -13,11 +13,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// TestOnlyTheJobOfARestoreChanges verifies that every field of spec.backup except job is immutable. The CEL rule
+// TestRestoreSourceIsImmutable verifies that every field of spec.backup is immutable. The CEL rule
 // lists the fields one by one, so a new field is easy to miss.
-func TestOnlyTheJobOfARestoreChanges(t *testing.T) {
+func TestRestoreSourceIsImmutable(t *testing.T) {
 	namespace := createNamespace(t, "restoresource")
-	values := map[string]string{"allowUnprotected": "true", "job": `{"priorityClassName":"high"}`, "exclude": `["c01"]`, "revision": "7"}
+	values := map[string]string{"allowUnprotected": "true", "exclude": `["c01"]`, "revision": "7"}
 	const patchFormat = `{"spec":{"backup":{%q:%s}}}`
 	for _, k := range kinds {
 		if k.name != "EtcdRestore" {
@@ -34,7 +34,7 @@ func TestOnlyTheJobOfARestoreChanges(t *testing.T) {
 		for field := range readSchema(t, "EtcdRestore").Properties["spec"].Properties["backup"].Properties {
 			patch := fmt.Appendf(nil, patchFormat, field, cmp.Or(values[field], `"other"`))
 			err := server.client.Patch(t.Context(), object, client.RawPatch(types.MergePatchType, patch))
-			if field == "job" && err != nil || field != "job" && !strings.Contains(fmt.Sprint(err), "is immutable") {
+			if !strings.Contains(fmt.Sprint(err), "is immutable") {
 				t.Errorf("%s %s: %v", k.name, patch, err)
 			}
 		}
