@@ -19,7 +19,7 @@ import (
 )
 
 // pinnedEarlierCommit is the earlier build until there is a release. Its newest patch of etcd must still be published.
-const pinnedEarlierCommit = "55b81c269a4b932da46d0043ab5aeb7194656973"
+const pinnedEarlierCommit = "552e2c81d377427499de0309ddfd8f7a9b2a168c"
 
 const (
 	// earlierVersion starts the version that `make e2e-earlier` gives the earlier build.
