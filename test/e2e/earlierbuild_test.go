@@ -19,7 +19,7 @@ import (
 )
 
 // pinnedEarlierCommit is the earlier build until there is a release. Its newest patch of etcd must still be published.
-const pinnedEarlierCommit = "552e2c81d377427499de0309ddfd8f7a9b2a168c"
+const pinnedEarlierCommit = "f64397c65309660e89f898d129a258913ef638a1"
 
 const (
 	// earlierVersion starts the version that `make e2e-earlier` gives the earlier build.
