@@ -79,7 +79,8 @@ func TestStoreReportsJobSettings(t *testing.T) {
 	f.createStore(mainStore, bucketURL)
 	f.wantStoreReady(metav1.ConditionFalse, "SecretInvalid")
 	got := f.getStore().Status
-	if jobs := got.Record.Jobs; jobs.Image != f.Actor.BackupImage || jobs.Proxy["HTTPS_PROXY"] != "http://proxy:3128" || strings.Contains(fmt.Sprint(got), "hunter2") {
+	jobs := got.Record.Jobs
+	if jobs.Image != f.Actor.BackupImage || jobs.Proxy["HTTPS_PROXY"] != "http://proxy:3128" || strings.Contains(fmt.Sprint(got), "hunter2") {
 		t.Errorf("the status is %+v", got)
 	}
 }
