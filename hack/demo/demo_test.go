@@ -48,7 +48,7 @@ func TestKindWithoutDocker(t *testing.T) {
 }
 
 func TestCurrentContextSparesTheUsersCluster(t *testing.T) {
-	installFakeCommand(t, "kubectl", `case $2 in current-context) echo prod ;; etcd) echo "$LABELLED" ;; *) echo "$EXISTING" ;; esac`)
+	installFakeCommand(t, "kubectl", `case $2 in current-context) echo prod ;; etcdclusters) echo "$LABELLED" ;; *) echo "$EXISTING" ;; esac`)
 	if err := checkCurrentContext(t.Context()); err != nil {
 		t.Errorf("an empty namespace: %v", err)
 	}
@@ -107,7 +107,7 @@ func TestSecondRunWakesTheCluster(t *testing.T) {
 	t.Chdir(t.TempDir())
 	installFakeCommand(t, "kubectl", `case "$*" in
 		patch*'"hibernated":null'*) touch awake ;;
-		"get etcd"*) test -f awake && echo '{"status": {"conditions": [{"type": "Ready", "status": "True"}]}}' ;;
+		"get etcdcluster"*) test -f awake && echo '{"status": {"conditions": [{"type": "Ready", "status": "True"}]}}' ;;
 	esac`)
 	if err := (&demo{provider: &provider{}}).createCluster(t.Context()); err != nil {
 		t.Error(err)

@@ -90,7 +90,7 @@ func checkCurrentContext(ctx context.Context) error {
 	if err != nil || existing == "" {
 		return err
 	}
-	if demoClusters, _ := k.run(ctx, "get", "etcd", "--selector", demoLabel, "-o", "name"); demoClusters == "" {
+	if demoClusters, _ := k.run(ctx, "get", "etcdclusters", "--selector", demoLabel, "-o", "name"); demoClusters == "" {
 		return errors.New("this namespace has data of a cluster named " + clusterName + ", and the demo would destroy one of its volumes. " +
 			"Switch to another namespace: kubectl config set-context --current --namespace NAME")
 	}
