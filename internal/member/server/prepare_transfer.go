@@ -45,7 +45,7 @@ var errVotersNotConnected = status.Error(codes.Unavailable,
 // for up to 30 seconds. Two followers that have just restarted may therefore have no connection, which shows only when one of
 // them leads. After isolationTimeout, DNS is not the cause, and the transfer proceeds.
 func (s *Server) awaitConnectedVoters(ctx context.Context) error {
-	for start := time.Now(); !s.askVoters(ctx, s.readProgress(ctx), ReachPath, 2*reachTimeout); {
+	for start := time.Now(); !s.areVotersConnected(ctx); {
 		since := s.transferPostponedAt.Load()
 		if since == nil || time.Since(*since) > 2*isolationTimeout { // The earlier transfer was abandoned.
 			since = &start
@@ -61,6 +61,12 @@ func (s *Server) awaitConnectedVoters(ctx context.Context) error {
 	}
 	s.transferPostponedAt.Store(nil)
 	return nil
+}
+
+// areVotersConnected is also true without raft's progress, because a stopped voter would then look like a stale name.
+func (s *Server) areVotersConnected(ctx context.Context) bool {
+	progress := s.readProgress(ctx)
+	return progress == nil || s.askVoters(ctx, progress, ReachPath, 2*reachTimeout)
 }
 
 // holdAllProposals makes every member hold new proposals until it sees a new leader, and waits for those in flight. A member
