@@ -60,8 +60,7 @@ type sharedMember struct {
 func newSharedMember(t *testing.T) *sharedMember { return newSharedMemberOver(t, false) }
 
 func newSharedMemberOver(t *testing.T, plaintext bool, change ...func(*server.Config)) *sharedMember {
-	// With larger batches, etcd 3.5 can read a stale user from its buffer shortly after several changes.
-	p := newSingleMember(t, append(change, withCheapPasswords, withSettings("backend-batch-limit=1"))...)
+	p := newSingleMember(t, append(change, withCheapPasswords)...)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	t.Cleanup(cancel)
 	m := &sharedMember{pod: p, ctx: ctx, root: p.etcd()}

@@ -17,10 +17,8 @@ import (
 	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/records"
-	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
-	"github.com/quorate/quorate/internal/member/server"
 )
 
 // TestMergeIsExact reads the records from changing members under load, and starts etcd on the merge for each of twenty targets.
@@ -30,10 +28,7 @@ func TestMergeIsExact(t *testing.T) {
 	if testing.Short() {
 		targets, forkTargets = 4, 1
 	}
-	pods := newFormedCluster(t, 3, withLongElectionTimeout, func(c *server.Config) {
-		// With larger batches, one member of etcd 3.5 can read a stale user from its buffer, and deny writes that the others apply.
-		c.CommitEachEntry = etcdline.BinaryVersion().Line() == "3.5"
-	})
+	pods := newFormedCluster(t, 3, withLongElectionTimeout)
 	original := newRecordedCluster(t, pods)
 	var base testSnapshot
 	original.pollDuringWrites(func() { base = takeSnapshot(t, pods[1]) })

@@ -54,6 +54,27 @@ func (p *pod) enablePasswords() {
 	p.succeed(c.AuthEnable(ctx))
 }
 
+// Without commitUserChange, etcd 3.5 finds the first record of root, which has no role, behind the end of its buffer.
+func TestUserChangeIsNeverStale(t *testing.T) {
+	t.Parallel()
+	p := newSingleMember(t, withCheapPasswords, withSettings("backend-batch-interval=10m"))
+	c, ctx := etcdClientWithTLS(t, p.cas.client.clientTLS("root"), p), t.Context()
+	p.succeed(c.UserAdd(ctx, "root", "secret"))
+	p.succeed(c.UserAdd(ctx, "app", "secret"))
+	p.member.View().Server.Server.Backend().ForceCommit() // as this member's timer could
+	p.succeed(c.UserGrantRole(ctx, "root", "root"))
+	p.succeed(c.AuthEnable(ctx))
+	p.succeed(c.UserChangePassword(ctx, "app", "another"))
+
+	written, err := c.Put(ctx, "key", "value")
+	must(t, err)
+	leases, err := c.Leases(ctx)
+	must(t, err)
+	if written.Header.Revision != 2 || len(leases.Leases) != 0 {
+		t.Errorf("the first write has revision %d, and there are %d leases; want 2 and none", written.Header.Revision, len(leases.Leases))
+	}
+}
+
 func (p *pod) succeed(_ any, err error) { p.t.Helper(); must(p.t, err) }
 
 // tlsWithoutCert returns nil if the member serves plaintext.

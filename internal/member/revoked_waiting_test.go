@@ -79,7 +79,7 @@ func testRevokedAtLock(t *testing.T) {
 }
 
 func testRevokedAdministrator(t *testing.T) {
-	pods := newFormedCluster(t, 3, withCheapPasswords, withSettings("backend-batch-limit=1"))
+	pods := newFormedCluster(t, 3, withCheapPasswords)
 	leader, follower := pods[0], pods[1]
 	for i, p := range pods {
 		if report := p.report().Etcd; report.Leader == report.MemberID {

@@ -8,6 +8,7 @@
 //     and repeats what etcd refuses because another user has changed.
 //   - stream.go ends an open stream once its user has lost access.
 //
+// After a change of a user, the filter makes etcd 3.5 commit its database (etcd_defects.go).
 // The filter also answers logins, with tokens of its own (login.go), and remembers who has written which revision (writers.go).
 //
 // "Root" is a user with etcd's role root, and every admitted caller while authentication is off. A "stranger" is a caller that the

@@ -2,13 +2,16 @@ package filter
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"slices"
+	"time"
 	"unicode/utf8"
 
 	"go.etcd.io/etcd/api/v3/authpb"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	"go.uber.org/zap"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/health/grpc_health_v1"
 	"google.golang.org/grpc/status"
@@ -190,6 +193,39 @@ func (f *Filter) checkDowngrade(r *request) error {
 		return rpctypes.ErrGRPCInvalidDowngradeTargetVersion
 	}
 	return nil
+}
+
+// commitTimeout limits how long the response to a change of a user waits for commitUserChange. The lease lives as long.
+const commitTimeout = 5 * time.Second
+
+// commitUserChange makes all members commit their database after a change of a user, before the client can send the next one.
+//
+// etcd 3.5 reuses its buffer of uncommitted records, and reads one record past its end. If an earlier batch had several users, it
+// can find an outdated one there. Each member cuts its batches by its own clock, so one may deny a write that the others apply.
+// A deletion commits at the same index on all members, and a lease is the only thing whose deletion changes no revision.
+//
+// Affects: etcd 3.5.
+// Tests: TestUserChangeIsNeverStale.
+func (f *Filter) commitUserChange(message any) {
+	switch message.(type) {
+	case *pb.AuthUserAddRequest, *pb.AuthUserDeleteRequest, *pb.AuthUserChangePasswordRequest,
+		*pb.AuthUserGrantRoleRequest, *pb.AuthUserRevokeRoleRequest, *pb.AuthRoleDeleteRequest:
+	default:
+		return
+	}
+	if !f.hasMemberBefore(6) {
+		return
+	}
+	// The caller may have just given up its own access.
+	ctx, cancel := context.WithTimeout(f.etcd.AuthStore().WithRoot(context.Background()), commitTimeout)
+	defer cancel()
+	lease, err := f.etcd.LeaseGrant(ctx, &pb.LeaseGrantRequest{TTL: int64(commitTimeout.Seconds())})
+	if err == nil {
+		_, err = f.etcd.LeaseRevoke(ctx, &pb.LeaseRevokeRequest{ID: lease.ID})
+	}
+	if err != nil {
+		f.etcd.Logger().Warn("failed to commit the database after a change of a user", zap.Error(err))
+	}
 }
 
 // mergeUnknownServices gives all unknown services one name, because gRPC's health server never forgets a name that was watched.

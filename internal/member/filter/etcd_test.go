@@ -18,7 +18,6 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/records"
 	"github.com/quorate/quorate/internal/member/clientconn"
-	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/test/startrace"
 )
 
@@ -68,9 +67,6 @@ func runEtcd(t testing.TB, dir string, use func(filteredEtcd)) {
 	observed, logs := observer.New(zap.ErrorLevel)
 	printed := zap.NewExample(zap.IncreaseLevel(zap.DPanicLevel)).Core()
 	config.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.New(zapcore.NewTee(printed, observed), startrace.Ignore()))
-	if etcdline.BinaryVersion().Minor == 5 {
-		config.BackendBatchLimit = 1 // Otherwise it can read a stale user from its buffer shortly after several changes.
-	}
 	e, err := embed.StartEtcd(config)
 	must(t, err)
 	defer e.Close()

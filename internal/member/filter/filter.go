@@ -141,6 +141,9 @@ func (f *Filter) ServeUnary(ctx context.Context, method string, message any, nex
 	}
 	defer f.observeDuration(r, time.Now())
 	response, err := f.forward(r, r.listInTurn(next))
+	if err == nil {
+		f.commitUserChange(message)
+	}
 	matchScheme(r.caller.conn, response)
 	return chargeResponse(r, response, err)
 }
