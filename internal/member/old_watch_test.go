@@ -146,6 +146,7 @@ func testSameWatchResponses(t *testing.T) {
 
 // testQuietOldWatch relies on etcd copying each value that it scans.
 func testQuietOldWatch(t *testing.T, m *sharedMember) {
+	m.member.View().Server.Server.Backend().ForceCommit() // A commit allocates as much as it writes.
 	charged := m.readBlockingSeconds("blue")
 	for _, start := range []int64{2, 1, 3} {
 		var before, after runtime.MemStats

@@ -106,7 +106,7 @@ func TestDeletionStaysRevertible(t *testing.T) {
 	f.must(f.writeMiB(128<<10, func(_, i int) int { return i }))
 	f.settle(reason.Steady)
 	before, err := f.Etcd.Get(t.Context(), "key/", clientv3.WithPrefix(), clientv3.WithCountOnly(), clientv3.WithRev(deleted.Header.Revision-1))
-	if f.must(err); before.Count != 48 || len(f.actions) != 1 {
+	if f.must(err); before.Count != 48 || !slices.Contains(f.actions, "Compact") {
 		t.Errorf("after %v, the history has %d of the keys", f.actions, before.Count)
 	}
 }
@@ -170,7 +170,7 @@ func (f *fixture) await(subject string, isDone func() bool) {
 	}
 }
 
-// writeMiB writes 1 MiB of values. key gets the number of the put in the test, and in its transaction.
+// writeMiB writes and commits 1 MiB of values. key gets the number of the put in the test, and in its transaction.
 func (f *fixture) writeMiB(valueBytes int, key func(n, i int) int) error {
 	value := strings.Repeat("v", valueBytes)
 	for written := 0; written < 1<<20; {
@@ -183,7 +183,13 @@ func (f *fixture) writeMiB(valueBytes int, key func(n, i int) int) error {
 			return err
 		}
 	}
-	return nil
+	// etcd's size and quota count only what it has committed, and a fast machine writes the whole quota between two commits.
+	// The deletion of a lease commits at once.
+	lease, err := f.Etcd.Grant(f.t.Context(), 60)
+	if err == nil {
+		_, err = f.Etcd.Revoke(f.t.Context(), lease.ID)
+	}
+	return err
 }
 
 func (f *fixture) fill(key func(n, i int) int) {
