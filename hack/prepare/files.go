@@ -12,18 +12,22 @@ import (
 var (
 	// versionedFilePattern matches the sources in which the version means this release. In other files, it is an example or test data.
 	versionedFilePattern = regexp.MustCompile(`^((charts|config|docs)/.*\.yaml|hack/make/images\.mk|test/e2e/operator_test\.go|test/docker/cluster_test\.go)$`)
-	chartVersionPattern  = regexp.MustCompile(`(?m)^version: .*`)
-	apiModulePattern     = regexp.MustCompile(`(/quorate/api) v\S+`)
-	unreleasedPattern    = regexp.MustCompile(`(?m)^## .*Unreleased.*`)
-	sourcesPattern       = regexp.MustCompile(`(?s)\nappVersion: (\S+).*\nsources: \[https://github\.com/(\S+)\].*\n +registry: (\S+)`)
-	installPattern       = regexp.MustCompile(`(?s)oci://(\S+)/charts/quorate .*https://github\.com/(\S+)/releases/download/\S+/install\.yaml`)
+	// linkFiles get the links of the release, but not its version.
+	linkFiles = []string{"CONTRIBUTING.md", ".github/ISSUE_TEMPLATE/config.yml"}
+
+	chartVersionPattern = regexp.MustCompile(`(?m)^version: .*`)
+	apiModulePattern    = regexp.MustCompile(`(/quorate/api) v\S+`)
+	unreleasedPattern   = regexp.MustCompile(`(?m)^## .*Unreleased.*`)
+	sourcesPattern      = regexp.MustCompile(`(?s)\nappVersion: (\S+).*\nsources: \[https://github\.com/(\S+)\].*\n +registry: (\S+)`)
+	installPattern      = regexp.MustCompile(`(?s)oci://(\S+)/charts/quorate .*https://github\.com/(\S+)/releases/download/\S+/install\.yaml`)
 )
 
 // preparation is the change from one release to the next.
 type preparation struct {
-	// sources has the current version, and the names in the manifests and charts. Those stay, because the build of a release replaces them.
+	// sources has the current version, and the registry of the manifests and charts. That stays, because `make images` uses it,
+	// and the build of a release replaces it.
 	sources release
-	// guides has the names in the guides, which an earlier preparation may have changed.
+	// guides has the names in the guides and in all links, which an earlier preparation may have changed.
 	guides release
 	next   release
 	date   string
@@ -59,15 +63,22 @@ func (p preparation) prepareFile(path, text string) (string, error) {
 		return dateChangelog(text, p.next.version, p.date)
 	case path == "go.mod", path == "go.work":
 		return apiModulePattern.ReplaceAllString(text, "$1 "+p.next.version), nil
+	case slices.Contains(linkFiles, path):
+		return replaceLinks(text, p.guides, p.next), nil
 	case strings.HasSuffix(path, "/Chart.yaml"):
 		text = chartVersionPattern.ReplaceAllString(text, "version: "+p.next.version[1:])
 	}
-	return replaceVersion(text, p.sources.version, p.next.version), nil
+	// Users apply manifests such as the alerts straight from the repository.
+	return replaceVersion(replaceLinks(text, p.guides, p.next), p.sources.version, p.next.version), nil
 }
 
-// replaceNames changes the registry and the addresses of the repository. The path of the Go module stays.
+// replaceNames changes the registry and the links.
 func replaceNames(text string, current, next release) string {
-	text = replaceWord(text, current.registry, next.registry)
+	return replaceLinks(replaceWord(text, current.registry, next.registry), current, next)
+}
+
+// replaceLinks changes the addresses of the repository. The path of the Go module stays.
+func replaceLinks(text string, current, next release) string {
 	for _, host := range []string{"https://github.com/", "https://raw.githubusercontent.com/"} {
 		text = replaceWord(text, host+current.repository, host+next.repository)
 	}

@@ -60,9 +60,9 @@ func readTrackedFiles(root string) (map[string]string, error) {
 	if err != nil {
 		return nil, fmt.Errorf("git cannot list the files; run this in a clone: %w", err)
 	}
-	files := map[string]string{}
+	files, otherFiles := map[string]string{}, append([]string{"CHANGELOG.md", "go.mod", "go.work"}, linkFiles...)
 	for path := range strings.SplitSeq(strings.TrimSuffix(string(list), "\x00"), "\x00") {
-		if !versionedFilePattern.MatchString(path) && !guidePattern.MatchString(path) && !slices.Contains([]string{"CHANGELOG.md", "go.mod", "go.work"}, path) {
+		if !versionedFilePattern.MatchString(path) && !guidePattern.MatchString(path) && !slices.Contains(otherFiles, path) {
 			continue
 		}
 		content, err := os.ReadFile(filepath.Join(root, path))

@@ -32,11 +32,7 @@ func (p preparation) preparePage(path, text string) (string, error) {
 	if slices.Contains(clonePages, path) { // Their sentences may explain the default names.
 		return blockPattern.ReplaceAllStringFunc(text, func(block string) string { return replaceNames(block, p.guides, p.next) }), nil
 	}
-	if strings.HasPrefix(path, "charts/") {
-		p.next.repository, p.next.registry = p.sources.repository, p.sources.registry
-	} else {
-		text = replaceNames(text, p.guides, p.next)
-	}
+	text = replaceNames(text, p.guides, p.next)
 	rules := p.commandRules()
 	text = codePattern.ReplaceAllStringFunc(text, func(code string) string {
 		code = replaceVersion(code, p.sources.version, p.next.version)

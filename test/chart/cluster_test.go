@@ -54,7 +54,7 @@ func TestClusterChartAsDependency(t *testing.T) {
 	copyClusterChart(t, filepath.Join(parent, "charts", "etcd-cluster"))
 	definition := "apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies:\n"
 	for _, alias := range []string{"db", "lockStore", "unused"} {
-		definition += "- {name: etcd-cluster, version: '*', alias: " + alias + "}\n"
+		definition += "- {name: etcd-cluster, version: '>=0.0.0-0', alias: " + alias + "}\n"
 	}
 	if err := os.WriteFile(filepath.Join(parent, "Chart.yaml"), []byte(definition), 0o600); err != nil {
 		t.Fatal(err)

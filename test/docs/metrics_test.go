@@ -42,8 +42,8 @@ func TestAlertsAreDocumented(t *testing.T) {
 		t.Fatalf("only %d alerts were found", len(alerts))
 	}
 	for _, alert := range alerts {
-		link := "runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#" + strings.ToLower(alert[1]) + "\n"
-		if !strings.Contains(rules, link) || !strings.Contains(page, "\n### "+alert[1]+"\n") {
+		link := regexp.MustCompile(`runbook_url: https://github.com/\S+/blob/main/docs/troubleshooting.md#` + strings.ToLower(alert[1]) + "\n")
+		if !link.MatchString(rules) || !strings.Contains(page, "\n### "+alert[1]+"\n") {
 			t.Errorf("%s does not link to its own heading in docs/troubleshooting.md", alert[1])
 		}
 	}
