@@ -57,6 +57,13 @@ func summarizeAuth(c *v1alpha1.EtcdCluster) *AuthSummary {
 	return s
 }
 
+// summarizeUnmanagedAuth describes a cluster whose spec does not mention authentication, but whose etcd denies the shared certificate.
+// That is how a copy of a cluster with authentication starts.
+func summarizeUnmanagedAuth(c *v1alpha1.EtcdCluster) *AuthSummary {
+	return &AuthSummary{Enabled: true, Ready: true, Message: fmt.Sprintf("On in etcd, but not managed by Quorate, so the Secret %s gives no access. "+
+		"If the data is from an EtcdCluster with authentication, set spec.auth.mode to Enabled here too.", access.SecretName(c))}
+}
+
 func summarizeUsers(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) (summaries []UserSummary) {
 	users, _ := sess.ListEtcdUsers(ctx, c) // A user who may not list them still gets the rest of the status.
 	for _, u := range users {

@@ -67,15 +67,19 @@ func showCluster(ctx context.Context, sess *session.Session, args []string, form
 	}
 	s, _ := observeCluster(ctx, sess, c) // The Summary shows the error.
 	s.complete(sess.TargetFlags())
+	requiredAction := checkNoActionRequired(c)
+	if requiredAction == nil && s.isQuorumOutdated {
+		requiredAction = exit.Errorf(exit.Stalled, "%s has no quorum", c.Name)
+	}
 	if format.IsStructured() {
 		if err := format.Print(sess.Out, s); err != nil {
 			return err
 		}
-		return checkNoActionRequired(c)
+		return requiredAction
 	}
 	s.print(sess.Out)
-	if !watch || s.Ready {
-		return checkNoActionRequired(c)
+	if !watch || etcdcluster.IsReady(c) {
+		return requiredAction
 	}
 	fmt.Fprintln(sess.Out)
 	return sess.WaitForCluster(ctx, session.WaitOptions{Wait: true}, c, "Quorate continues in the background.", etcdcluster.ReadyOrStalled)

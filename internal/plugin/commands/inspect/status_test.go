@@ -3,7 +3,9 @@ package inspect
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -12,12 +14,15 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/lib/version"
+	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/etcdconn"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
@@ -136,6 +141,8 @@ func TestDocumentedStatus(t *testing.T) {
 		plugintest.Must(t, err)
 		_, example, _ := strings.Cut(string(page), "```text\n")
 		example, _, _ = strings.Cut(example, "```")
+		// `make release-prepare` gives the guides the repository of the release.
+		example = regexp.MustCompile(`github\.com/[^/]+/[^/]+`).ReplaceAllString(example, "github.com/"+version.Repository)
 		if example = strings.Replace(example, "namespace default", "namespace prod", 1); example == "" || !strings.Contains(string(printed), example) {
 			t.Errorf("status does not print this:\n%s", example)
 		}
@@ -197,5 +204,39 @@ func TestStatusIsReadAfterTheQuery(t *testing.T) {
 	s, _ := observeCluster(t.Context(), plugintest.NewSession(t, nil, c), stale)
 	if s.Ready || s.Reason != "QuorumLost" {
 		t.Errorf("got %+v", s)
+	}
+}
+
+// TestStatusWithoutOperator verifies that a status that nobody updates does not show failed members as healthy.
+func TestStatusWithoutOperator(t *testing.T) {
+	for readyPods, want := range map[int]struct {
+		text string
+		code int
+	}{
+		3: {"is Ready", exit.OK},
+		2: {"missing or not ready: demo-2", exit.OK},
+		1: {"check that the operator is running", exit.Stalled},
+	} {
+		c := plugintest.NewCluster("")
+		c.Status = v1alpha1.EtcdClusterStatus{ObservedGeneration: 1, Quorum: "3/3", Voters: 3, HealthyVoters: 3}
+		c.Generation, c.Status.Conditions = 1, []metav1.Condition{plugintest.NewCondition("Ready", "True", "Steady", "")}
+		c.Status.Conditions[0].ObservedGeneration = 1
+		objects := []client.Object{c}
+		for i := range 3 {
+			name := fmt.Sprint("demo-", i)
+			c.Status.Members = append(c.Status.Members, v1alpha1.MemberStatus{Name: name, Role: v1alpha1.RoleVoter, Ready: true})
+			pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name, Labels: etcdcluster.MemberLabels(c.Name)}}
+			if i < readyPods {
+				pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
+			}
+			if i <= readyPods { // With one ready pod, the third is missing.
+				objects = append(objects, pod)
+			}
+		}
+		sess := plugintest.NewSession(t, nil, objects...)
+		code := exit.Code(showCluster(t.Context(), sess, []string{c.Name}, "", false))
+		if printed := strings.Join(strings.Fields(fmt.Sprint(sess.Out)), " "); code != want.code || !strings.Contains(printed, want.text) {
+			t.Errorf("with %d ready pods: got exit code %d and this, want %d and %q:\n%s", readyPods, code, want.code, want.text, sess.Out)
+		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -102,6 +103,8 @@ type Summary struct {
 	restoreName string
 	// isObserved is true if the status describes the current spec.
 	isObserved, isProgressing bool
+	// isQuorumOutdated is true if too few pods are ready for a quorum, and the operator has not reported that.
+	isQuorumOutdated bool
 	// quorumCondition is the condition QuorumAvailable, or empty.
 	quorumCondition metav1.Condition
 	// requiredAction is the result of checkNoActionRequired. Only a list sets it.
@@ -215,16 +218,15 @@ func (s *Summary) addRelatedObjects(ctx context.Context, sess *session.Session, 
 
 // observeCluster returns the full Summary of c, and updates c. The error is that of the query to etcd, and is also in the Summary.
 func observeCluster(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) (Summary, error) {
-	pods, answers, err := queryEtcd(ctx, sess, c)
+	answers, err := queryEtcd(ctx, sess, c)
 	// Members that fail make the query slow, and the operator notices them meanwhile.
 	if fresh := (&v1alpha1.EtcdCluster{}); sess.Get(ctx, client.ObjectKeyFromObject(c), fresh) == nil {
 		*c = *fresh
 	}
 	s := summarize(c)
-	for _, pod := range pods {
-		if m := s.findMember(pod.Name); m != nil {
-			m.Node = pod.Spec.NodeName
-		}
+	// The pods are read after the status, so that they are the newer of the two.
+	if pods, err := sess.ListMemberPods(ctx, c); err == nil {
+		s.addPods(pods)
 	}
 	for _, member := range answers.Members {
 		if m := s.findMember(member.Name); m != nil {
@@ -238,27 +240,52 @@ func observeCluster(ctx context.Context, sess *session.Session, c *v1alpha1.Etcd
 	if err != nil {
 		s.QueryError = formatQueryError(err)
 	}
+	if s.Auth == nil && errors.Is(err, rpctypes.ErrPermissionDenied) {
+		s.Auth = summarizeUnmanagedAuth(c)
+	}
 	s.addRelatedObjects(ctx, sess, c)
 	return s, err
 }
 
-// queryEtcd returns what the EtcdCluster lacks: the pods with their nodes, and lag, database sizes, quotas and alarms.
-func queryEtcd(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) (pods []corev1.Pod, answers health.Cluster, err error) {
+// addPods adds the nodes, and withdraws a status that the pods contradict. Without a running operator, the last status stays forever.
+func (s *Summary) addPods(pods []corev1.Pod) {
+	var failed []string
+	for i := range s.Members {
+		m, isPodReady := &s.Members[i], false
+		if j := slices.IndexFunc(pods, func(p corev1.Pod) bool { return p.Name == m.Name }); j >= 0 {
+			m.Node, isPodReady = pods[j].Spec.NodeName, etcdcluster.IsPodReady(&pods[j])
+		}
+		if m.Ready && !isPodReady {
+			m.Ready, failed = false, append(failed, m.Name)
+			if m.Role != string(v1alpha1.RoleLearner) {
+				s.HealthyVoters--
+			}
+		}
+	}
+	if len(failed) == 0 {
+		return
+	}
+	s.isQuorumOutdated = s.HealthyVoters <= s.Voters/2
+	s.quorumCondition = metav1.Condition{Status: metav1.ConditionUnknown, Message: fmt.Sprintf("At most %d/%d voters are healthy.", s.HealthyVoters, s.Voters)}
+	if s.Ready {
+		s.Ready, s.isObserved, s.State, s.advice[v1alpha1.ConditionReady] = false, false, fleet.Unknown, nil
+		s.Reason, s.Message = "Outdated", "The operator has not reported yet that these pods are missing or not ready: "+strings.Join(failed, ", ")+"."
+	}
+}
+
+// queryEtcd returns what the EtcdCluster lacks: lag, database sizes, quotas and alarms.
+func queryEtcd(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) (answers health.Cluster, err error) {
 	if c.Spec.Hibernated {
-		return nil, answers, errors.New("the cluster is hibernated")
+		return answers, errors.New("the cluster is hibernated")
 	}
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second) // A hung member delays the dial, Open and Health by up to five seconds each.
 	defer cancel()
-	if pods, err = sess.ListMemberPods(ctx, c); err != nil {
-		return nil, answers, err
-	}
 	etcd, err := etcdconn.Open(ctx, sess, c)
 	if err != nil {
-		return pods, answers, err
+		return answers, err
 	}
 	defer etcd.Close()
-	answers, err = etcd.Health(ctx)
-	return pods, answers, err
+	return etcd.Health(ctx)
 }
 
 // findMember returns the named member, or nil.

@@ -29,7 +29,7 @@ const (
 // listTopics returns the topics that have a text, the most urgent first. An advice appears only in the first topic that has it.
 func (s Summary) listTopics() []topic {
 	auth := cmp.Or(s.Auth, &AuthSummary{})
-	backups := cmp.Or(s.Backups, s.targetFlags.AddToCommands("None, and none is scheduled. To create one: kubectl quorate backup "+s.Name))
+	backups := cmp.Or(s.Backups, s.targetFlags.AddToCommands("None yet. To create one now: kubectl quorate backup "+s.Name))
 	if s.NextBackup != nil {
 		backups += " The next backup starts at " + s.NextBackup.UTC().Format(time.RFC3339) + "."
 	}
