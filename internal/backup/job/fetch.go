@@ -54,7 +54,7 @@ func (t Trust) checkTrusted(st Store, m backupformat.Manifest) error {
 
 // unsignedCause follows the name of a backup or a segment.
 const unsignedCause = "is not signed with a key that its EtcdBackupStore trusts. " +
-	"The keys were rotated, it is older than the signing, or somebody has put it there"
+	"The store has other keys than those of that time, it is older than the signing, or somebody has put it there"
 
 // deletedHint ends the error message for a backup that no longer exists.
 const deletedHint = "retention, or somebody else, has deleted it"

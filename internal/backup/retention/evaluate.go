@@ -58,7 +58,7 @@ func (r keepReasons) addProtected(verified []Backup) {
 	seen := map[string]bool{}
 	for _, b := range verified {
 		if !seen[b.Cluster] && len(seen) > 0 {
-			r.add(b, fmt.Sprintf("it is the newest verified backup of cluster %s, in whose place another one has come: delete it by hand", b.Cluster))
+			r.add(b, fmt.Sprintf("it is the newest verified backup of the earlier cluster %s, which retention never deletes", b.Cluster))
 		}
 		seen[b.Cluster] = true
 	}

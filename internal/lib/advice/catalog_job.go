@@ -46,7 +46,8 @@ var (
 		see("docs/backup-stores.md#encryption-and-signing"))
 	AddAgeIdentity = define("AddAgeIdentity", "Add the private key of a recipient to the key identities, in the Secret that spec.encryption.secretName "+
 		"of EtcdBackupStore {store} names")
-	TrustRotatedKey  = define("TrustRotatedKey", "If the keys were rotated, apply the latest copy of their Secret, or update spec.trustedPublicKeys of the store")
+	TrustRotatedKey = define("TrustRotatedKey",
+		"If the keys were rotated or created again, apply your saved copy of their Secret, or update spec.trustedPublicKeys of the store")
 	AllowUnprotected = define("AllowUnprotected", "If you know that the backup is yours, restore it by name, with allowUnprotected: true")
 	UseKeylessStore  = define("UseKeylessStore", "For a moment from before the keys, use a second, read-only EtcdBackupStore with the same URL and without keys")
 	AuditStore       = define("AuditStore", "Find out who or what changes the store's objects. If it keeps versions or copies, bring the originals back")
@@ -57,8 +58,9 @@ var (
 	UsePlainSnapshot     = define("UsePlainSnapshot", "Store the output of etcdctl snapshot save as it is, and restore that file. "+
 		"The database of a stopped member needs a name that ends with member/snap/db")
 	CorrectExclude     = define("CorrectExclude", "Remove the newest backup, or its timeline, from spec.bootstrap.restore.exclude")
-	ExcludeFromRestore = define("ExcludeFromRestore", "To accept that, add the entries to exclude, in spec.bootstrap.restore or a new EtcdRestore", givesUp)
-	ExcludeAtBootstrap = define("ExcludeAtBootstrap", "To accept that, add the entries to spec.bootstrap.restore.exclude",
+	ExcludeFromRestore = define("ExcludeFromRestore",
+		"To give up the excluded data, add the entries to exclude, in spec.bootstrap.restore or a new EtcdRestore", givesUp)
+	ExcludeAtBootstrap = define("ExcludeAtBootstrap", "To give up the excluded data, add the entries to spec.bootstrap.restore.exclude",
 		patchCluster(`spec.bootstrap.restore.exclude=[{exclude...}]`), givesUp)
 	SelectOwnNewest = define("SelectOwnNewest", "To select the cluster's own newest backup, set {fields}", patchCluster(`spec.bootstrap.restore.at=null`,
 		`spec.bootstrap.restore.revision=null`, `spec.bootstrap.restore.clusterName=null`, `spec.bootstrap.restore.clusterNamespace=null`))
