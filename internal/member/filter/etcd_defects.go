@@ -217,7 +217,7 @@ func (f *Filter) commitUserChange(message any) {
 		return
 	}
 	// The caller may have just given up its own access.
-	ctx, cancel := context.WithTimeout(f.etcd.AuthStore().WithRoot(context.Background()), commitTimeout)
+	ctx, cancel := context.WithTimeout(AsRoot(context.Background()), commitTimeout)
 	defer cancel()
 	lease, err := f.etcd.LeaseGrant(ctx, &pb.LeaseGrantRequest{TTL: int64(commitTimeout.Seconds())})
 	if err == nil {

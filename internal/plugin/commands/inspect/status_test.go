@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/cockroachdb/datadriven"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -237,6 +238,18 @@ func TestStatusWithoutOperator(t *testing.T) {
 		code := exit.Code(showCluster(t.Context(), sess, []string{c.Name}, "", false))
 		if printed := strings.Join(strings.Fields(fmt.Sprint(sess.Out)), " "); code != want.code || !strings.Contains(printed, want.text) {
 			t.Errorf("with %d ready pods: got exit code %d and this, want %d and %q:\n%s", readyPods, code, want.code, want.text, sess.Out)
+		}
+	}
+}
+
+// TestStatusNamesUnmanagedAuth verifies the hint for a copy whose data has authentication on, while its spec has not.
+func TestStatusNamesUnmanagedAuth(t *testing.T) {
+	for err, want := range map[error]bool{rpctypes.ErrPermissionDenied: true, rpctypes.ErrTimeout: false} {
+		c, out := plugintest.NewCluster(""), &bytes.Buffer{}
+		s := summarize(c)
+		s.addQueryError(c, err)
+		if s.print(out); strings.Contains(out.String(), "spec.auth.mode") != want {
+			t.Errorf("after %v:\n%s", err, out)
 		}
 	}
 }

@@ -238,13 +238,17 @@ func observeCluster(ctx context.Context, sess *session.Session, c *v1alpha1.Etcd
 		s.Alarms = append(s.Alarms, fmt.Sprintf("%s on %s", a.Name, a.Member))
 	}
 	if err != nil {
-		s.QueryError = formatQueryError(err)
-	}
-	if s.Auth == nil && errors.Is(err, rpctypes.ErrPermissionDenied) {
-		s.Auth = summarizeUnmanagedAuth(c)
+		s.addQueryError(c, err)
 	}
 	s.addRelatedObjects(ctx, sess, c)
 	return s, err
+}
+
+func (s *Summary) addQueryError(c *v1alpha1.EtcdCluster, err error) {
+	s.QueryError = formatQueryError(err)
+	if s.Auth == nil && errors.Is(err, rpctypes.ErrPermissionDenied) {
+		s.Auth = summarizeUnmanagedAuth(c)
+	}
 }
 
 // addPods adds the nodes, and withdraws a status that the pods contradict. Without a running operator, the last status stays forever.
