@@ -57,6 +57,7 @@ var commandValues = []any{
 	"version", "3.7.3", "replicas", 5, "size", "2Gi", "quota", "512Mi", "storageClass", "fast", "pause", "10s", "keys", "example.com/a, example.com/b",
 	"cpu", "200m", "cpuLimit", "1", "memory", "512Mi", "memoryLimit", "1Gi", "taint", "dedicated", "pullSecret", "registry",
 	"field", "nodeSelector", "path", "topologySpreadConstraints/0", "store", "other", "backup", "demo.20260101", "time", "2026-01-01T00:00:00Z",
+	"exclude", "a1, demo.20260101", "original", "main",
 }
 
 // presupposedSpecs has what the README's spec must also have before Quorate gives an advice.
@@ -66,6 +67,10 @@ var presupposedSpecs = map[string]string{
 	advice.BootstrapArchivedHistory.Name:  bootstrapSpec,
 	advice.BootstrapOtherHistory.Name:     bootstrapSpec,
 	advice.DeclareCopy.Name:               bootstrapSpec,
+	advice.ExcludeAtBootstrap.Name:        bootstrapSpec,
+	advice.GiveCopyOwnStore.Name:          bootstrapSpec,
+	advice.SelectOwnNewest.Name:           bootstrapSpec,
+	advice.StartWithoutBackup.Name:        bootstrapSpec,
 	advice.ExcludeDescendant.Name:         bootstrapSpec,
 	advice.RecoverFromScheduledStore.Name: "bootstrap: {restore: {storeName: former}}",
 	advice.RecoverNewestBackup.Name:       "bootstrap: {restore: {backupName: first}}",

@@ -89,20 +89,11 @@ func (c *cluster) chooseVictim() victim {
 // moveLeader transfers leadership to a member and waits until the status reports it.
 func (c *cluster) moveLeader(member string) {
 	c.t.Helper()
-	leader := c.waitForReady().Status.Leader
-	if leader == member {
+	if c.waitForReady().Status.Leader == member {
 		return
 	}
-	client := c.dial(leader)
-	for id, name := range c.voters(client) {
-		if name != member {
-			continue
-		}
-		if _, err := client.MoveLeader(callContext(c.t), id); err != nil {
-			c.t.Fatalf("move leadership to %s: %v", member, err)
-		}
-	}
-	c.requeueStatefulSet() // also triggers the operator, which polls a cluster in steady state only every ten seconds
+	c.moveLeaderInEtcd(member) // It retries, because the leader postpones the transfer while DNS is down after an earlier test.
+	c.requeueStatefulSet()     // also triggers the operator, which polls a cluster in steady state only every ten seconds
 	c.waitFor("is led by "+member, func(o *v1alpha1.EtcdCluster) error {
 		if o.Status.Leader != member {
 			return fmt.Errorf("%q leads", o.Status.Leader)
