@@ -34,7 +34,7 @@ func TestRestoreOntoOldVolumes(t *testing.T) {
 	assertContains(t, string(out), "PVCs of an earlier EtcdCluster copy", "-n "+ns.name+" pvc")
 
 	c := ns.createCluster("copy", 1, withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "first"}))
-	c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, string(reason.Steady), "its PVCs already had", "apply an EtcdRestore")
+	c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, string(reason.Steady), "its PVCs already had", "use an EtcdRestore")
 	oldKeys.verifyWith(c.client())
 	c.createRestore("first", "back").waitForComplete()
 	c.waitForReady()
