@@ -20,6 +20,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
+	"go.uber.org/zap/zapcore"
 	"google.golang.org/grpc"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -122,7 +123,12 @@ func newPod(t *testing.T, cas clusterCAs, name string, change ...func(*server.Co
 	if os.Getenv("MEMBER_TEST_LOG") != "" {
 		p.log = NewLogger(os.Stderr, zap.NewAtomicLevel())
 	}
-	p.log = p.log.WithOptions(startrace.Ignore())
+	p.log = p.log.WithOptions(startrace.Ignore(), zap.Hooks(func(entry zapcore.Entry) error {
+		if entry.Level >= zap.PanicLevel { // A panic of etcd ends the process, and its stack names no test.
+			fmt.Fprintf(os.Stderr, "%s: %s at %s logged last:\n%s\n", t.Name(), name, p.host, p.logs.tail(100))
+		}
+		return nil
+	}))
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("%s at %s logged last:\n%s", name, p.host, p.logs.tail(15))
