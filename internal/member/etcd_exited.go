@@ -1,7 +1,9 @@
 package member
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"time"
 
 	"go.uber.org/zap"
@@ -119,7 +121,7 @@ func (m *Member) handleEtcdExit(cause error) error {
 	return nil
 }
 
-// inspectEtcdLog detects fatal errors and the member's removal in etcd's log entries.
+// inspectEtcdLog detects fatal errors, the member's removal and a replaced database in etcd's log entries.
 func (m *Member) inspectEtcdLog(e zapcore.Entry, fields []zapcore.Field) {
 	if e.Level >= zapcore.DPanicLevel {
 		m.Crashes.RecordCrash(formatEntry(e, fields))
@@ -129,6 +131,25 @@ func (m *Member) inspectEtcdLog(e zapcore.Entry, fields []zapcore.Field) {
 	}
 	if isRemovalLogEntry(e, fields) {
 		m.removed.Store(true)
+	}
+	if isDatabaseOpened(e) {
+		m.syncReplacedDatabase()
+	}
+}
+
+func isDatabaseOpened(e zapcore.Entry) bool {
+	return e.Message == etcd.DatabaseOpenedMessage || e.Message == etcd.DatabaseSlowMessage
+}
+
+// syncReplacedDatabase makes the rename durable with which a snapshot from the leader replaces the database. It runs inside etcd's
+// call of the logger, the only hook before the next step: etcd closes the old database, and thereby writes the snapshot's index into it.
+// If a power cut undid the rename, the member would start on its old keys, and take them for those of the snapshot.
+//
+// Affects: etcd 3.5, 3.6 and 3.7.
+// Tests: TestPowerCuts/replaced_database_on_ext4.
+func (m *Member) syncReplacedDatabase() {
+	if err := m.Layout.SyncSnapDir(); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		m.EtcdLog.Fatal("failed to sync the directory of the database", zap.Error(err))
 	}
 }
 

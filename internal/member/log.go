@@ -54,8 +54,8 @@ func (l grpcLogger) FatalDepth(depth int, args ...any) {
 	l.base.WithOptions(zap.AddCallerSkip(depth)).Sugar().Fatalln(args...)
 }
 
-// withTap returns a logger that also passes each entry of level warn or higher to tap, before zap exits on a fatal
-// entry. etcd reports the cause of a crash and its own removal only in its log.
+// withTap returns a logger that also passes each entry of level warn or higher, and those of isDatabaseOpened, to tap, before zap exits
+// on a fatal entry. etcd reports the cause of a crash, its own removal and a replaced database only in its log.
 func withTap(base *zap.Logger, tap func(zapcore.Entry, []zapcore.Field)) *zap.Logger {
 	delays := newRetryDelays()
 	return base.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core { return tapCore{core, tap, delays} }))
@@ -75,7 +75,7 @@ type tapCore struct {
 }
 
 func (c tapCore) Enabled(level zapcore.Level) bool {
-	return level >= zapcore.WarnLevel || c.Core.Enabled(level)
+	return level >= zapcore.InfoLevel || c.Core.Enabled(level)
 }
 
 func (c tapCore) With(fields []zapcore.Field) zapcore.Core {
@@ -83,7 +83,7 @@ func (c tapCore) With(fields []zapcore.Field) zapcore.Core {
 }
 
 func (c tapCore) Check(e zapcore.Entry, ce *zapcore.CheckedEntry) *zapcore.CheckedEntry {
-	if e.Level >= zapcore.WarnLevel {
+	if e.Level >= zapcore.WarnLevel || isDatabaseOpened(e) {
 		ce = ce.AddCore(e, c)
 	}
 	c.delays.sleepIfRepeated(e)

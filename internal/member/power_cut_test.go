@@ -41,7 +41,7 @@ func TestPowerCuts(t *testing.T) {
 		"survivor":             {prepareSurvivorCuts(true), "rename volume.json.tmp"},
 		"survivor in place":    {prepareSurvivorCuts(false), "rename bootstrap/data$"},
 		"join from the log":    {prepareJoinCuts(), "rename bootstrap/data$"},
-		"join from a snapshot": {prepareJoinCuts(withSettings("snapshot-count=10", "snapshot-catchup-entries=5")), "rename data/member/snap/0"},
+		"join from a snapshot": {prepareJoinCuts(joinsFromSnapshot), "rename data/member/snap/0"},
 		"defragmentation":      {func(*testing.T) cutFunc { return cutDefragmentation }, "rename data/member/snap/db.tmp"},
 		"upgrade":              {func(*testing.T) cutFunc { return cutUpgradeSnapshot }, "rename before-"},
 		"move":                 {prepareMoveCuts, "rename snapshot.tmp"},
@@ -68,7 +68,21 @@ func TestPowerCuts(t *testing.T) {
 			})
 		}
 	}
+	for fileSystem := range strides {
+		t.Run("replaced database on "+fileSystem, func(t *testing.T) {
+			t.Parallel()
+			cut := killSpec{Pattern: replacedDatabase, ChangeNumber: 1, PowerCut: true, disk: newLoopDisk(t, fileSystem)}
+			if !prepareJoinCuts(joinsFromSnapshot)(t)(t, cut) {
+				t.Error("the power was not cut")
+			}
+		})
+	}
 }
+
+// replacedDatabase matches the last commit of the database that a snapshot from the leader has replaced.
+const replacedDatabase = `snap/db \(deleted\)`
+
+var joinsFromSnapshot = withSettings("snapshot-count=10", "snapshot-catchup-entries=5")
 
 // stepFunc sends the next request of an operation, as the operator does. It tolerates errors, because the power can fail at any time.
 type stepFunc func(ctx context.Context) (done bool)
@@ -172,7 +186,11 @@ func prepareJoinCuts(voterSettings ...func(*server.Config)) func(*testing.T) cut
 					return p.isReady()
 				}
 				return false
-			}, nil)
+			}, func() {
+				if received := volume.ReadDatabase(p.layout()).Received; cut.Pattern == replacedDatabase && len(received) > 0 {
+					promise.Broken(t, "the replaced database is back, although etcd has begun to write the index %d into it", received[0])
+				}
+			})
 			requireKeys(t, p, keys)
 			requireSameKeys(t, []*pod{voter, p})
 			return interrupted

@@ -13,6 +13,11 @@ const (
 	// PublishWarning is logged by package etcdserver each time that a starting member fails to announce itself. On a mismatch, the
 	// retries are not delayed, and take a core while the member is far behind.
 	PublishWarning = "failed to publish local member to cluster through raft"
+	// DatabaseOpenedMessage is logged by package storage or etcdserver right after a snapshot from the leader has replaced the database,
+	// and at each start. On a mismatch, a power cut can bring back the replaced database, marked as up to date.
+	DatabaseOpenedMessage = "opened backend db"
+	// DatabaseSlowMessage is logged there if that takes ten seconds, on etcd 3.5 in place of DatabaseOpenedMessage.
+	DatabaseSlowMessage = "db file is flocked by another process, or taking too long"
 	// ServerErrorMessage is logged by package etcdserver with the error that stops it. A mismatch is like one of MemberRemovedError.
 	ServerErrorMessage = "server error"
 	// MemberRemovedError is that error in packages etcdserver and rafthttp, for a removed member. On a mismatch, a member that

@@ -66,6 +66,9 @@ func removeMatching(pattern string) error {
 	return nil
 }
 
+// SyncSnapDir makes the names in the directory of the database durable.
+func (l Layout) SyncSnapDir() error { return syncDir(l.SnapDir()) }
+
 func syncDir(path string) error {
 	d, err := os.Open(path)
 	if err != nil {
