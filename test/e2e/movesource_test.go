@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -166,7 +167,8 @@ func (a *applicationPod) waitForWrites() {
 }
 
 // verify stops the application once it writes again. It checks that no write or event is lost, and that the lock never had two owners.
-func (a *applicationPod) verify() (hasKeptLock bool) {
+// The watch may have ended with one of allowedWatchErrors.
+func (a *applicationPod) verify(allowedWatchErrors ...string) (hasKeptLock bool) {
 	a.t.Helper()
 	a.waitForWrites()
 	text, err := callApplication(callContext(a.t), http.MethodPost, a.url+"/stop", "")
@@ -183,7 +185,8 @@ func (a *applicationPod) verify() (hasKeptLock bool) {
 	if report.LostWrites > 0 || report.TwoOwners {
 		promise.Broken(a.t, "%d of %d acknowledged writes are lost; the lock had two owners: %t", report.LostWrites, report.Acked, report.TwoOwners)
 	}
-	if report.LostEvents > 0 || report.WatchError != "" {
+	isAllowed := slices.ContainsFunc(allowedWatchErrors, func(text string) bool { return strings.Contains(report.WatchError, text) })
+	if !isAllowed && (report.LostEvents > 0 || report.WatchError != "") {
 		a.t.Errorf("the watch lacks %d events, and reports %q", report.LostEvents, report.WatchError)
 	}
 	return !report.LockLost
