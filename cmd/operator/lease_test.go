@@ -28,7 +28,10 @@ type leaseServer struct {
 }
 
 func (s *leaseServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	body, _ := io.ReadAll(r.Body)
+	body, err := io.ReadAll(r.Body)
+	if err != nil { // A shutdown has canceled the renewal.
+		return
+	}
 	s.mu.Lock()
 	if s.hangs {
 		if r.Method == http.MethodGet {

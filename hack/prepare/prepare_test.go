@@ -78,7 +78,7 @@ func (c checkout) listCommands() (commands []string) {
 func TestPrepare(t *testing.T) {
 	t.Parallel()
 	c := newCheckout(t)
-	versionOrRegistry := regexp.MustCompile(`v\d+\.\d+\.\d+(-rc\.\d+)?|[\w.]+/[\w-]+/(member|operator)\b`)
+	versionOrRegistry := regexp.MustCompile(`v\d+\.\d+\.\d+(-rc\.\d+)?|[\w.]+/[\w-]+/(member|operator)\b|git clone \S+`)
 	normalize := func(command string) string { return versionOrRegistry.ReplaceAllString(command, "") }
 	original := c.listCommands()
 	for _, r := range []release{

@@ -25,7 +25,7 @@ func TestCheckRecovery(t *testing.T) {
 		"another name":                 {func(h *history) { h.selector.Cluster = "other" }, "has no manifest"},
 		"a key that does not fit":      {func(h *history) { _, h.ids = newAgeKeyPair(h.t) }, "identit"},
 		"a forged backup":              {func(h *history) { h.signer = backupformat.JobKey("forged"); h.save(5, firstTimeline) }, `exclude: ["h5"]`},
-		"an outdated copy of the keys": {func(h *history) { h.selector.SignedBy[0] = make([]byte, 32) }, "keys were rotated"},
+		"an outdated copy of the keys": {func(h *history) { h.selector.SignedBy[0] = make([]byte, 32) }, "other keys than those of that time"},
 		"a copy since then":            {func(h *history) { h.save(6, forkAt(5, 0xa2, firstTimeline)) }, `exclude: ["a2"]`},
 		"a copy before":                {func(h *history) { h.save(3, forkAt(2, 0xa2, firstTimeline)) }, "timelines compete"},
 		"an excluded copy":             {func(h *history) { h.save(6, forkAt(5, 0xa2, firstTimeline)); h.selector.Exclude = []string{"a2"} }, ""},
