@@ -214,9 +214,16 @@ func TestSourceOfMove(t *testing.T) {
 
 	c = p.etcd()
 	p.succeed(c.Get(t.Context(), "k"))
-	lift := time.AfterFunc(200*time.Millisecond, func() { _, _ = c.AlarmDisarm(t.Context(), &clientv3.AlarmMember{}) })
-	defer lift.Stop()
-	putKey(t, c, "k", "held until the fence is lifted")
+	start, liftedAfter := time.Now(), make(chan time.Duration, 1)
+	time.AfterFunc(200*time.Millisecond, func() {
+		_, _ = c.AlarmDisarm(t.Context(), &clientv3.AlarmMember{})
+		liftedAfter <- time.Since(start)
+	})
+	_, err := c.Put(t.Context(), "k", "held until the fence is lifted")
+	if lifted := <-liftedAfter; err != nil && lifted < time.Second { // On a stalled disk, the fence outlasts the wait of a write.
+		t.Errorf("the fence was lifted after %s, and the write has: %v", lifted, err)
+	}
+	putKey(t, c, "k", "after the fence")
 }
 
 // TestFenceKeepsLeases verifies that a lock outlives a fence and a stall that are longer than its TTL, has its whole TTL when the

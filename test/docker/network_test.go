@@ -27,7 +27,7 @@ func (c cluster) denyByDefault(t *testing.T) {
 	message := c.Run(t, `kubectl apply -f config/samples/etcdcluster.yaml
 		kubectl wait etcd/demo --for=condition=Stalled --timeout=4m
 		kubectl get etcd demo -o jsonpath='{.status.conditions[?(@.type=="Stalled")].message}'`)
-	if !strings.Contains(message, "spec.networkPolicy.egress: Restricted") {
+	if !strings.Contains(message, "set spec.networkPolicy.egress to Restricted") {
 		t.Fatalf("Stalled does not name the field: %s", message)
 	}
 
