@@ -66,7 +66,12 @@ func (m *sharedMember) requireHeapBound(maxMiB int64, work func()) {
 	before := measureHeap()
 	work()
 	putKey(m.t, m.green, "/green/k", "still served")
-	if growth := (measureHeap() - before) >> 20; growth >= maxMiB {
+	growth := (measureHeap() - before) >> 20
+	// A measurement includes the garbage that requests in flight leave during the collection. What the member retains is in each one.
+	for i := 0; i < 3 && growth >= maxMiB; i++ {
+		growth = (measureHeap() - before) >> 20
+	}
+	if growth >= maxMiB {
 		m.t.Errorf("the heap has grown by %d MiB, want less than %d", growth, maxMiB)
 	}
 }
