@@ -72,7 +72,8 @@ func (s *scheduleFixture) reconcileSchedule() (ctrl.Result, error) {
 // settleSchedule reconciles until a reconcile writes nothing, and returns the schedule.
 func (s *scheduleFixture) settleSchedule() *v1alpha1.EtcdBackupSchedule {
 	s.t.Helper()
-	for range 20 {
+	// Times in a status have whole seconds, so the writes may end only with the current second.
+	for i, start := 0, time.Now(); i < 20 || time.Since(start) < 3*time.Second; i++ {
 		before := s.writes.Load()
 		reconcileOnce(s.t, s.controller, s.schedule)
 		if s.writes.Load() == before {
