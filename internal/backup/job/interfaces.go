@@ -31,6 +31,7 @@ type Store interface {
 	GetBytes(ctx context.Context, key string, limit int64) ([]byte, error)
 	Stat(ctx context.Context, key string) (store.Object, error)
 	List(ctx context.Context, prefix string, yield func(store.Object) bool) error
+	ListDirectories(ctx context.Context, prefix string) ([]string, error)
 	Delete(ctx context.Context, key string) error
 	AbortUploads(ctx context.Context, prefix string, before time.Time) (int, error)
 	URL(key string) string

@@ -75,13 +75,21 @@ func (c *cloudBackend) list(ctx context.Context, prefix string, pageSize int, yi
 }
 
 func (c *cloudBackend) listDirectories(ctx context.Context, prefix string) (names []string, _ error) {
-	objects, _, err := c.bucket.ListPage(ctx, blob.FirstPageToken, listPageSize, &blob.ListOptions{Prefix: prefix, Delimiter: "/"})
-	for _, o := range objects {
-		if o.IsDir {
-			names = append(names, path.Base(o.Key))
+	const maxPages = 20
+
+	for page, token := 0, blob.FirstPageToken; page < maxPages && len(token) > 0; page++ {
+		objects, next, err := c.bucket.ListPage(ctx, token, listPageSize, &blob.ListOptions{Prefix: prefix, Delimiter: "/"})
+		if err != nil {
+			return nil, err
 		}
+		for _, o := range objects {
+			if o.IsDir {
+				names = append(names, path.Base(o.Key))
+			}
+		}
+		token = next
 	}
-	return names, err
+	return names, nil
 }
 
 func (c *cloudBackend) remove(ctx context.Context, key string) error {

@@ -138,8 +138,8 @@ func (s *Store) List(ctx context.Context, prefix string, yield func(Object) bool
 	return s.translateError(opList, prefix, err)
 }
 
-// ListDirectories returns the directories in a prefix that ends with a slash, each as such a prefix. It makes one request, so
-// the result may be incomplete if the prefix has more than 1,000 entries.
+// ListDirectories returns the directories in a prefix that ends with a slash, each as such a prefix. The result may be
+// incomplete if the prefix has more than 20,000 entries.
 func (s *Store) ListDirectories(ctx context.Context, prefix string) ([]string, error) {
 	names, err := s.backend.listDirectories(ctx, s.location.prefix+prefix)
 	for i, name := range names {

@@ -41,7 +41,7 @@ func newHTTPClient(o Options, creds secretFiles, bytesTransferred *atomic.Int64)
 		TLSClientConfig:     &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots},
 		TLSHandshakeTimeout: min(o.StallTimeout, 10*time.Second),
 		IdleConnTimeout:     o.StallTimeout,
-		MaxIdleConnsPerHost: 4,
+		MaxIdleConnsPerHost: 64, // as many as the search of a whole store uses at once
 		WriteBufferSize:     64 << 10,
 		ReadBufferSize:      64 << 10,
 		// A store that refuses an upload during its body may close the connection, and its response would be lost.

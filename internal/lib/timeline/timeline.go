@@ -56,6 +56,29 @@ func (r Record) WithSuperseded() []etcd.ClusterID {
 	return bounded([]etcd.ClusterID{r.ID}, r.Replaced, r.Ancestors)
 }
 
+// Ended returns the timeline that the move or the in-place restore which began this one has ended, or zero. Only this entry of
+// Replaced is known to have ended: the others include the ancestors of that timeline, and the original of a copy is among those.
+func (r Record) Ended() etcd.ClusterID {
+	isInherited := len(r.Ancestors) > 0 && (r.Recoveries > 0 || r.Request.Kind == "EtcdCluster")
+	if isInherited || len(r.Replaced) == 0 {
+		return 0
+	}
+	return r.Replaced[0]
+}
+
+// IsMove reports whether the timeline began with the data and the revisions of another etcd.
+func (r Record) IsMove() bool { return r.ForkRevision > 0 && !r.RaisesRevision() }
+
+// BeganBy returns a time at which the timeline had begun, given one at which it was seen. The first revision of a fork is
+// derived from its time; see MinRevision.
+func (r Record) BeganBy(seen time.Time) time.Time {
+	millis := r.FirstRevision / (RevisionsPerSecond / 1000)
+	if r.RaisesRevision() && millis < seen.Sub(epoch).Milliseconds() {
+		return epoch.Add(time.Duration(millis) * time.Millisecond)
+	}
+	return seen
+}
+
 // RecoveredFrom reports whether only recoveries from a survivor lead from the other timeline to this one. Volumes of
 // both can then be in the same set of PVCs.
 func (r Record) RecoveredFrom(other etcd.ClusterID) bool {
@@ -91,7 +114,7 @@ func (r Record) RaisesRevision() bool { return r.FirstRevision > max(1, r.ForkRe
 // Fence returns the fence with which the timeline began if it was moved from another etcd. For a drill, it returns a fence
 // that its data never has, and for all other timelines zero.
 func (r Record) Fence() etcd.Fence {
-	if r.ForkRevision == 0 || r.RaisesRevision() {
+	if !r.IsMove() {
 		return 0
 	}
 	return etcd.FenceOf(r.Request.UID)

@@ -1,0 +1,231 @@
+package job
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/internal/backup/archive"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/timeline"
+)
+
+// FindSuccessors returns the later timelines that have taken the place of one in dir, such as prod/demo/, the last seen first.
+// exclude is that of a Selection. The timeline's own objects from after cutoff are ignored, unless that is zero.
+//
+// It decrypts nothing. Objects that are unreadable or not trusted do not count, and neither do directories that the store refuses
+// to list. An error means that dir could not be read, or that the store had an outage.
+func (r Reader) FindSuccessors(ctx context.Context, dir string, id etcd.ClusterID, exclude []string, cutoff time.Time) ([]backupformat.Successor, error) {
+	inv, err := r.ReadInventory(ctx, dir)
+	if err != nil {
+		return nil, err
+	}
+	return r.findSuccessors(ctx, inv, id, exclude, cutoff)
+}
+
+func (r Reader) findSuccessors(ctx context.Context, inv *Inventory, id etcd.ClusterID, exclude []string, cutoff time.Time) ([]backupformat.Successor, error) {
+	known, err := r.readSpans(ctx, inv.withoutLater(id, cutoff))
+	if err != nil {
+		return nil, err
+	}
+
+	own, ids := span{Record: timeline.Record{ID: id}, dir: inv.dir}, []etcd.ClusterID{id}
+	for _, s := range known {
+		if s.ID == id {
+			own = s
+		} else if s.dir == inv.dir {
+			ids = append(ids, s.ID)
+		}
+	}
+
+	related, err := r.findRelatedDirs(ctx, inv.dir, ids)
+	if err != nil {
+		return nil, err
+	}
+	for _, dir := range related {
+		var spans []span
+		other, err := r.ReadInventory(ctx, dir)
+		if err == nil {
+			spans, err = r.readSpans(ctx, other)
+		}
+		if err := onlyOutage(ctx, err); err != nil {
+			return nil, err
+		}
+		known = append(known, spans...)
+	}
+
+	return describeSuccessors(own, own.successorsAmong(known), exclude), nil
+}
+
+// withoutLater returns an inventory that lacks the objects of one timeline from after a time, unless that is zero.
+func (inv *Inventory) withoutLater(id etcd.ClusterID, cutoff time.Time) *Inventory {
+	if cutoff.IsZero() {
+		return inv
+	}
+	return &Inventory{
+		dir:      inv.dir,
+		backups:  slices.DeleteFunc(slices.Clone(inv.backups), func(c candidate) bool { return c.TimelineID() == id && c.CreatedAt.After(cutoff) }),
+		Segments: inv.Segments.Filter(func(n backupformat.SegmentName) bool { return n.Timeline != id || !n.Time.After(cutoff) }),
+	}
+}
+
+// span is a timeline, and the time in which the trusted objects of one directory show it.
+type span struct {
+	timeline.Record
+	dir string
+	// began and lastSeen are zero if the directory has no object of the timeline.
+	began, lastSeen time.Time
+	segments        archive.Index
+}
+
+// readSpans returns the timelines that have a trusted backup or segment in the directory of one cluster.
+func (r Reader) readSpans(ctx context.Context, inv *Inventory) (spans []span, _ error) {
+	add := func(record timeline.Record, first, last time.Time, segments archive.Index) {
+		i := slices.IndexFunc(spans, func(s span) bool { return s.ID == record.ID })
+		if i < 0 {
+			i, spans = len(spans), append(spans, span{Record: record, dir: inv.dir, began: record.BeganBy(first), lastSeen: last, segments: segments})
+		}
+		if first.Before(spans[i].began) {
+			spans[i].began = first
+		}
+		if last.After(spans[i].lastSeen) {
+			spans[i].lastSeen = last
+		}
+	}
+
+	for rest := inv.Segments; len(rest) > 0; {
+		count := slices.IndexFunc(rest, func(n backupformat.SegmentName) bool { return n.Timeline != rest[0].Timeline })
+		if count < 0 {
+			count = len(rest)
+		}
+		record, segments, err := r.trimToTrusted(ctx, rest[:count])
+		if err != nil {
+			return nil, err
+		}
+		if len(segments) > 0 {
+			// The first segments of an archiver that catches up have no time.
+			first := max(0, slices.IndexFunc(segments, func(n backupformat.SegmentName) bool { return n.Time.UnixMilli() > 0 }))
+			add(record, segments[first].Time, segments.End(), segments)
+		}
+		rest = rest[count:]
+	}
+
+	for _, c := range inv.backups {
+		if c.problem == nil && c.Timeline.ID != 0 && r.Trust.checkTrusted(r.Store, c.Manifest) == nil {
+			add(c.Timeline, c.CreatedAt, c.CreatedAt, nil)
+		}
+	}
+	return spans, nil
+}
+
+// trimToTrusted returns the record of a timeline, and its segments up to the last one that is readable and trusted. If the
+// last ones are not, only the first one can still show the timeline.
+func (r Reader) trimToTrusted(ctx context.Context, segments archive.Index) (timeline.Record, archive.Index, error) {
+	for refused := 1; len(segments) > 0; refused++ {
+		stored, err := r.readStored(ctx, segments[len(segments)-1], archive.MaxStoredBytes)
+		if err == nil {
+			return stored.Timeline, segments, nil
+		}
+		if err := onlyOutage(ctx, err); err != nil {
+			return timeline.Record{}, nil, err
+		}
+
+		segments = segments[:len(segments)-1]
+		if refused == maxUnusable {
+			segments = segments[:min(1, len(segments))]
+		}
+	}
+	return timeline.Record{}, nil, nil
+}
+
+// onlyOutage returns err if the same request may succeed later, and otherwise nil.
+func onlyOutage(ctx context.Context, err error) error {
+	if ReasonOf(err).IsOutage() {
+		return err
+	}
+	return ctx.Err()
+}
+
+// successorsAmong returns the timelines that have taken the place of s, or that of one which has.
+func (s span) successorsAmong(known []span) []span {
+	chain := []span{s}
+	for i := 0; i < len(chain); i++ {
+		for _, later := range known {
+			isNew := !s.Supersedes(later.ID) && !slices.ContainsFunc(chain, func(c span) bool { return c.ID == later.ID })
+			if isNew && later.succeeds(chain[i], known) {
+				chain = append(chain, later)
+			}
+		}
+	}
+	return chain[1:]
+}
+
+// succeeds reports whether s has taken the place of an earlier timeline. Only a move does that from another directory, so a copy
+// never does.
+func (s span) succeeds(earlier span, known []span) bool {
+	isSameName, beganAfterEnd := s.dir == earlier.dir, s.began.After(earlier.lastSeen)
+	switch {
+	case earlier.Supersedes(s.ID):
+		return false
+	case s.Ended() == earlier.ID && s.IsMove():
+		return !earlier.hasPutsAfter(s.ForkRevision) // Otherwise the move was canceled.
+	case s.Ended() == earlier.ID:
+		return isSameName
+	case isSameName && beganAfterEnd:
+		// Without an archive, the earlier one may have run on unseen, so only descent orders the two.
+		return len(earlier.segments) > 0 || s.Supersedes(earlier.ID)
+	case !slices.Contains(s.Replaced, earlier.ID):
+		return false
+	}
+
+	// The list has the ancestors of each replaced timeline too. It decides only if the timelines between the two have left the store.
+	isBetween := func(other span) bool { return s.Supersedes(other.ID) && other.Supersedes(earlier.ID) }
+	mayBeCopy := !isSameName && (slices.Contains(s.Ancestors, earlier.ID) || !beganAfterEnd)
+	return !mayBeCopy && !slices.ContainsFunc(known, isBetween)
+}
+
+// hasPutsAfter reports whether clients have written after a revision. Deletions do not show that, because leases expire by themselves.
+func (s span) hasPutsAfter(revision int64) bool {
+	return slices.ContainsFunc(s.segments, func(n backupformat.SegmentName) bool { return n.After >= revision && n.Puts > 0 })
+}
+
+func describeSuccessors(own span, spans []span, exclude []string) (successors []backupformat.Successor) {
+	for _, s := range spans {
+		if !slices.Contains(exclude, s.ID.String()) {
+			namespace, cluster, _ := strings.Cut(strings.TrimSuffix(s.dir, "/"), "/")
+			successors = append(successors, backupformat.Successor{
+				Timeline: s.ID, Namespace: namespace, Cluster: cluster, Began: s.began.UTC(), LastSeen: s.lastSeen.UTC(),
+				ForkRevision: s.forkRevisionOf(own.ID, spans),
+			})
+		}
+	}
+	slices.SortFunc(successors, func(a, b backupformat.Successor) int {
+		return cmp.Or(b.LastSeen.Compare(a.LastSeen), b.Began.Compare(a.Began))
+	})
+	return successors
+}
+
+// forkRevisionOf returns the last revision of an earlier timeline that s has, or zero.
+func (s span) forkRevisionOf(earlier etcd.ClusterID, known []span) int64 {
+	for range known { // Records are untrusted, and may form a cycle.
+		var parent etcd.ClusterID
+		if len(s.Ancestors) > 0 {
+			parent = s.Ancestors[0]
+		} else if s.IsMove() {
+			parent = s.Ended()
+		}
+		if parent == earlier {
+			return s.ForkRevision
+		}
+
+		i := slices.IndexFunc(known, func(other span) bool { return other.ID == parent })
+		if i < 0 {
+			break
+		}
+		s = known[i]
+	}
+	return 0
+}
