@@ -54,7 +54,7 @@ func (m *Member) Boot() error {
 		decision = boot.Refusal(memberapi.ReasonVolumeUnusable, advice.CheckDisk, "The volume cannot be written: %v.", err)
 	}
 	m.UpdateView(func(v *control.View) {
-		v.Contents = disk.Contents()
+		v.Contents, v.Provenance = disk.Contents(), disk.Provenance
 		if record.ID != "" {
 			v.Record = record
 		}
@@ -73,7 +73,7 @@ func (m *Member) Boot() error {
 // stateByAction holds the state that a member reports for each action that does not start etcd immediately.
 var stateByAction = map[boot.Action]memberapi.State{
 	boot.Wait: memberapi.StateWaiting, boot.StayRemoved: memberapi.StateRemoved, boot.StayHalted: memberapi.StateHalted, boot.Refuse: memberapi.StateRefused,
-	boot.BecomeSurvivor: memberapi.StateStarting,
+	boot.BecomeSurvivor: memberapi.StateStarting, boot.StayHeld: memberapi.StateHeld,
 }
 
 // ApplyDecision carries out a boot decision.
@@ -169,7 +169,10 @@ func (m *Member) becomeSurvivor() error {
 	if err := record.Write(m.Layout); err != nil {
 		return fmt.Errorf("record that the member is a cluster of its own: %w", err)
 	}
-	m.UpdateView(func(v *control.View) { v.Record, v.LogEnd, v.Database, v.Members = record, nil, nil, nil })
+	m.UpdateView(func(v *control.View) {
+		v.Record, v.Provenance = record, memberapi.Provenance{}
+		v.LogEnd, v.Database, v.Members = nil, nil, nil
+	})
 	m.ResetCrashes()
 	m.Log.Info("the member is a cluster of its own", zap.String("grant", record.Survived),
 		zap.Any("timeline", authorization.Timeline), zap.Duration("took", time.Since(startTime)))

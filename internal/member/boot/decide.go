@@ -40,6 +40,8 @@ const (
 	StayHalted
 	// BecomeSurvivor forks the data into a single-member cluster and then starts etcd.
 	BecomeSurvivor
+	// StayHeld does not start etcd, because the data may not be the newest.
+	StayHeld
 )
 
 // Decisions that the handlers of control requests use too.
@@ -47,6 +49,7 @@ var (
 	EmptyVolume = Decision{Action: Wait, Message: "The volume is empty, so etcd has not started."}
 	Removed     = Decision{Action: StayRemoved, Message: "The cluster has removed this member and its ID never comes back."}
 	Halted      = Decision{Action: StayHalted, Message: "etcd was stopped to recover the cluster from a surviving member, and waits for the operator's decision."}
+	Held        = Decision{Action: StayHeld, Message: "etcd does not run, because this volume may not have the cluster's newest data."}
 	Survivor    = Decision{Action: BecomeSurvivor, Message: "The member is becoming a cluster of its own."}
 )
 
@@ -159,6 +162,8 @@ func decideOnIntactData(d volume.Disk) Decision {
 	switch {
 	case d.Halted != "" && d.Survivor == nil:
 		return Halted
+	case d.Provenance.Holds() && d.Survivor == nil:
+		return Held
 	case d.Crashes >= volume.MaxCrashes && strings.Contains(d.LastError, etcd.TruncatedLogPanic):
 		return refuseAsLost(memberapi.ReasonCorruptWAL,
 			"The write-ahead log ends at index %d, and the leader knows that this member had more: etcd ended %d times in a row because of that.",

@@ -70,8 +70,10 @@ type View struct {
 	Contents memberapi.Contents
 	Server   *server.Server         // nil unless etcd runs
 	LogEnd   *memberapi.LogPosition // last WAL entry, read when etcd was last stopped
-	Members  etcd.Members           // member list in the database; set while etcd is halted
+	Members  etcd.Members           // member list in the database; set while etcd is halted or held
 	Stopping bool
+	// Provenance is the content of provenance.json.
+	Provenance memberapi.Provenance
 	// Database is the last applied entry, read together with LogEnd. It is nil until the volume has been read.
 	Database *memberapi.DatabasePosition
 }
@@ -117,12 +119,12 @@ func (h *Handler) ResetCrashes() {
 	}
 }
 
-// SetStoppedPositions stores in the view the last entries of the WAL and the database, and the member list of a halted
+// SetStoppedPositions stores in the view the last entries of the WAL and the database, and the member list of a halted or held
 // member. The operator chooses a survivor by these values, so they must be read while etcd is stopped.
 func (h *Handler) SetStoppedPositions(wal volume.WAL, db volume.Database) {
 	h.UpdateView(func(v *View) {
 		v.LogEnd, v.Database, v.Members = wal.LastPosition(), new(db.LastPosition()), nil
-		if v.Record.Halted != "" {
+		if v.Record.Halted != "" || v.Provenance.Holds() {
 			v.Members = db.Members
 		}
 	})

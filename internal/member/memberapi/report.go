@@ -83,6 +83,8 @@ type Volume struct {
 	// ForkShortfall is the number of free bytes that the volume lacks for a ForceNewClusterRequest, which writes a new
 	// WAL. It is zero if there is enough space, or if the member is not halted.
 	ForkShortfall int64 `json:"forkShortfall,omitempty"`
+	// Provenance is nil if the agent cannot record one.
+	Provenance *Provenance `json:"provenance,omitempty"`
 }
 
 // Authorization is the identity under which the agent may start etcd on a volume without the operator. The agent syncs
@@ -176,6 +178,8 @@ type Etcd struct {
 	Clients Clients `json:"clients,omitzero"`
 	// Position shows whether the cluster went back in time. It is nil until etcd has applied an entry.
 	Position *Position `json:"position,omitempty"`
+	// ColdStart is nil unless the operator has yet to check this start.
+	ColdStart *ColdStart `json:"coldStart,omitempty"`
 	// Isolated is true if the member has known no leader for much longer than an election takes.
 	Isolated bool `json:"isolated,omitempty"`
 	// Corrupt lists the members with a CORRUPT alarm. ID zero stands for a member that etcd could not identify.

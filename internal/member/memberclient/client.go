@@ -130,6 +130,16 @@ func (c *Client) Open(ctx context.Context, req memberapi.OpenRequest) (memberapi
 	return c.call(ctx, http.MethodPost, memberapi.PathOpen, req)
 }
 
+// RecordProvenance replaces what the volume records about the age of its data.
+func (c *Client) RecordProvenance(ctx context.Context, req memberapi.ProvenanceRequest) (memberapi.Report, error) {
+	return c.call(ctx, http.MethodPost, memberapi.PathProvenance, req)
+}
+
+// Admit lets the member serve clients after a cold start.
+func (c *Client) Admit(ctx context.Context, req memberapi.AdmitRequest) (memberapi.Report, error) {
+	return c.call(ctx, http.MethodPost, memberapi.PathAdmit, req)
+}
+
 // Halt stops etcd on the member, or ends the halt if req.Grant is empty.
 func (c *Client) Halt(ctx context.Context, req memberapi.HaltRequest) (memberapi.Report, error) {
 	return c.call(ctx, http.MethodPost, memberapi.PathHalt, req)

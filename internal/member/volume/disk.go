@@ -9,12 +9,14 @@ import (
 type Disk struct {
 	// AccessError is the error from reading or writing the volume, or empty.
 	AccessError string
-	// RecordError is the error from parsing volume.json, or empty.
+	// RecordError is the error from parsing volume.json or provenance.json, or empty.
 	RecordError string
 	// FormatError describes a format that this build does not know, or is empty. If it is set, no other file was read.
 	FormatError string
 	// Record is the content of volume.json. Its ID is empty if the file is missing or unreadable.
 	Record
+	// Provenance is the content of provenance.json, or zero.
+	Provenance memberapi.Provenance
 	// Host is the peer address of the inspecting pod, and StartID identifies the current start of that pod.
 	Host, StartID string
 	// ForeignDir is a directory with the data of another application. It is empty if there is none or if the volume is

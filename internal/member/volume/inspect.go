@@ -29,6 +29,10 @@ func Inspect(dir string) Disk {
 	case record != nil:
 		d.Record = *record
 	}
+	if d.Provenance, err = l.ReadProvenance(d.Authorization); err != nil {
+		d.RecordError = err.Error()
+		return d
+	}
 	if err := probeWritable(l); err != nil {
 		d.AccessError = err.Error()
 		return d

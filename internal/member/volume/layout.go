@@ -11,6 +11,12 @@ func (l Layout) Root() string { return string(l) }
 // RecordFile returns the path of the Record, which identifies the volume and its member.
 func (l Layout) RecordFile() string { return filepath.Join(string(l), "volume.json") }
 
+// ProvenanceFile returns the path of the operator's record about the age of the data. See ReadProvenance.
+func (l Layout) ProvenanceFile() string { return filepath.Join(string(l), "provenance.json") }
+
+// servedFile returns the path of an empty file, which was last modified when the member last served clients.
+func (l Layout) servedFile() string { return filepath.Join(string(l), "served") }
+
 // CrashesFile returns the path of the count of failed etcd starts.
 func (l Layout) CrashesFile() string { return filepath.Join(string(l), "starts.json") }
 

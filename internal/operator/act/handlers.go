@@ -41,6 +41,11 @@ var handlers = []actionHandler{
 	handler((*Actor).reconnectClients),
 	handler((*Actor).joinService),
 
+	// action/cold_start.go
+	handler((*Actor).recordIdentity),
+	handler((*Actor).recordFinding),
+	handler((*Actor).admitClients),
+
 	// action/maintenance.go
 	handler((*Actor).compact),
 	handler((*Actor).defragment),

@@ -3,6 +3,7 @@ package state
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/message"
@@ -36,6 +37,9 @@ func (c *Cluster) DataVerdict(m Member) (verdict Verdict, evidence string) {
 	return c.verdictFromKubernetes(m)
 }
 
+// statesWithData are the states in which an agent has found its data intact.
+var statesWithData = []memberapi.State{memberapi.StateStarting, memberapi.StateRunning, memberapi.StateHalted, memberapi.StateHeld}
+
 func (c *Cluster) verdictFromAgent(m Member) (Verdict, string) {
 	volume, auth := m.Agent.Volume, m.Agent.Volume.Authorization
 	switch {
@@ -51,8 +55,7 @@ func (c *Cluster) verdictFromAgent(m Member) (Verdict, string) {
 		return VerdictEmpty, fmt.Sprintf("its volume belongs to another bootstrap, %s", cmp.Or(auth.Token, auth.ClusterID.String()))
 	case volume.Contents != memberapi.ContentsData && m.Agent.State == memberapi.StateWaiting && !m.SeemsEmptied():
 		return VerdictEmpty, "its volume is empty"
-	case auth != nil && volume.Contents == memberapi.ContentsData &&
-		(m.Agent.State == memberapi.StateHalted || m.Agent.State == memberapi.StateRunning || m.Agent.State == memberapi.StateStarting):
+	case auth != nil && volume.Contents == memberapi.ContentsData && slices.Contains(statesWithData, m.Agent.State):
 		return VerdictHasData, ""
 	default:
 		return VerdictUnknown, "" // The agent is stopping, or refuses to start for a cause that can be fixed.

@@ -16,6 +16,10 @@ type Desired struct {
 	FollowsLine bool
 	// FromBackup is true if the cluster is bootstrapped from a backup.
 	FromBackup bool
+	// HasStore is true if the cluster's backups go to a store, from which another cluster may have recovered it.
+	HasStore bool
+	// ExcludedTimelines are the timelines in spec.bootstrap.restore.exclude.
+	ExcludedTimelines []etcd.ClusterID
 	// KeepRevisions is true if the backup is restored with its exact revisions and history, so that a drill can
 	// compare them. Clients that watched the original cluster must never be sent to such a cluster.
 	KeepRevisions bool

@@ -50,6 +50,8 @@ type Observation struct {
 	// BackupSource is the backup to bootstrap from. It is nil if there is none, or if the cluster is formed.
 	// During a move, it has only the state of the Job, also for a formed cluster.
 	BackupSource *BackupSource
+	// StoreCheck is the state of the question that a cold start asks the store.
+	StoreCheck StoreCheck
 	// RestoreSkipped is true if existing data took precedence over spec.bootstrap.restore.
 	RestoreSkipped bool
 	// RestoreRequest is the EtcdRestore that is in progress, or else the next one that JudgeRestore allows. It is nil if there is none.

@@ -92,6 +92,8 @@ const (
 // PVC is the observed state of a member's PersistentVolumeClaim.
 type PVC struct {
 	Name string
+	// Volume identifies the PersistentVolume. It is zero while the PVC is not bound.
+	Volume memberapi.VolumeIdentity
 	// ClusterID is the formed cluster that the PVC's annotation names, or zero.
 	ClusterID etcd.ClusterID
 	// MemberID is the member that the PVC's annotation names, or zero.

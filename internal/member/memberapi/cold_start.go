@@ -1,0 +1,28 @@
+package memberapi
+
+import "github.com/quorate/quorate/internal/lib/etcd"
+
+// PathAdmit accepts an AdmitRequest by POST and responds with a Report. The request is idempotent.
+const PathAdmit = "/v1/admit"
+
+// ColdStart is the state of an etcd that has started on existing data, and has not joined serving peers. It exists
+// until the operator has completed its check, which may be after clients were admitted.
+type ColdStart struct {
+	// ID identifies this start of etcd.
+	ID string `json:"id"`
+	// Revision is the revision after the first linearizable read. It is zero until then.
+	Revision int64 `json:"revision,omitempty"`
+	// UnixMilli is the time of that read.
+	UnixMilli int64 `json:"unixMilli,omitempty"`
+	// Admitted is true once the member serves clients.
+	Admitted bool `json:"admitted,omitempty"`
+}
+
+// AdmitRequest lets a member serve clients after a cold start. The agent rejects the request if etcd has started again.
+type AdmitRequest struct {
+	ClusterID etcd.ClusterID `json:"clusterID"`
+	// StartID is the ColdStart.ID that the operator has checked.
+	StartID string `json:"startID"`
+	// Checked ends the ColdStart. It is false if the store has yet to answer.
+	Checked bool `json:"checked,omitempty"`
+}

@@ -1,0 +1,36 @@
+package act
+
+import (
+	"context"
+	"slices"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/memberclient"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+)
+
+func (a *Actor) recordIdentity(ctx context.Context, s *Scope, step action.RecordIdentity) error {
+	return a.writeProvenance(ctx, s, step.Writes)
+}
+
+func (a *Actor) recordFinding(ctx context.Context, s *Scope, step action.RecordFinding) error {
+	return a.writeProvenance(ctx, s, step.Writes)
+}
+
+// writeProvenance sends each write to its agent, which rejects it if the volume has changed since the observation.
+func (a *Actor) writeProvenance(ctx context.Context, s *Scope, writes []state.ProvenanceWrite) error {
+	members := action.WrittenMembers(writes)
+	return wrapAgentError(a.forEachAgent(s, members, func(c *memberclient.Client, name etcd.MemberName) error {
+		_, err := c.RecordProvenance(ctx, writes[slices.Index(members, name)].Request)
+		return err
+	}))
+}
+
+// admitClients opens the members' gates. An agent rejects the request if its etcd has started again since the check.
+func (a *Actor) admitClients(ctx context.Context, s *Scope, step action.AdmitClients) error {
+	return wrapAgentError(a.forEachAgent(s, step.Members, func(c *memberclient.Client, name etcd.MemberName) error {
+		_, err := c.Admit(ctx, step.Requests[slices.Index(step.Members, name)])
+		return err
+	}))
+}

@@ -1,0 +1,31 @@
+package state
+
+import (
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/memberapi"
+)
+
+// StoreQuestion asks a cluster's store whether it has newer data than the members.
+type StoreQuestion struct {
+	Timeline etcd.ClusterID
+	// ID distinguishes cold starts. An answer to one says nothing about the next.
+	ID string
+	// BeforeUnixMilli is zero while no client is served. Otherwise the store must ignore what the timeline has written since then.
+	BeforeUnixMilli int64
+}
+
+// StoreAnswer is what a store has of a timeline. It counts only readable objects with the signature that the store demands.
+type StoreAnswer struct {
+	// Revision is the highest revision in the timeline's archive and backups, or zero if there is none.
+	Revision int64
+	// Successor is the newest timeline that has taken its place and is not excluded. It is zero if there is none.
+	Successor memberapi.Successor
+}
+
+// StoreCheck is the state of the Job that answers Cluster.StoreQuestion.
+type StoreCheck struct {
+	// Answer is nil until the store has answered the current question.
+	Answer *StoreAnswer
+	// Problem explains why there is no answer. It is nil while the first attempt runs.
+	Problem *Problem
+}
