@@ -270,9 +270,20 @@ func TestBootstrapJobAdvice(t *testing.T) {
 		{cure.Follow(t, advice.BootstrapArchivedHistory), advice.BootstrapArchivedHistory, func(r backupformat.Request) bool { return r.Selection.HasMoment() }},
 		{cure.Follow(t, advice.SelectOwnNewest), advice.SelectOwnNewest, func(r backupformat.Request) bool { return !r.Selection.HasMoment() }},
 		{cure.Follow(t, advice.BootstrapOtherHistory), advice.BootstrapOtherHistory, func(r backupformat.Request) bool { return r.Selection.IsNamed() }},
+		{cure.Follow(t, advice.RecoverMovedCluster), advice.SelectMovedCluster,
+			func(r backupformat.Request) bool { return r.Selection.Dir() == "new/moved/" && !r.Selection.IsNamed() }},
+		{cure.Follow(t, advice.BootstrapOtherHistory), advice.BootstrapOtherHistory,
+			func(r backupformat.Request) bool {
+				return r.Selection.IsNamed() && r.Selection.NewCluster == f.cluster.Namespace+"/demo"
+			}},
+		{cure.Follow(t, advice.SelectOwnInstead), advice.SelectOwnInstead,
+			func(r backupformat.Request) bool {
+				return r.Selection.Dir() == r.Selection.NewCluster+"/" && !r.Selection.IsNamed()
+			}},
 	} {
-		finishJob(t, key, false, backupformat.Result{Reason: backupformat.NoBackup, Message: "failed", Advice: []string{c.reported.Name}})
-		runCommand(t, c.cure.Reached(f.readJob(f.cluster, key.Name)).Command("ENTRY", "b1", "TIME", "2026-01-02T01:00:30Z", "BACKUP", "b17"))
+		choice := &backupformat.Choice{Exclude: []string{"b1"}, MovedTo: "new/moved"}
+		finishJob(t, key, false, backupformat.Result{Reason: backupformat.NoBackup, Message: "failed", Advice: []string{c.reported.Name}, Choice: choice})
+		runCommand(t, c.cure.Reached(f.readJob(f.cluster, key.Name)).Command("TIME", "2026-01-02T01:00:30Z", "BACKUP", "b17"))
 		f.settle(t, f.cluster)
 		if request := backuppod.RequestOf(getAs[batchv1.Job](t, key)); !c.succeeds(request) {
 			t.Fatalf("the Job has the request %s", request.Encode())

@@ -205,7 +205,8 @@ type Bootstrap struct {
 	// A Job delivers the data to the members before any of
 	// them starts. No member starts if the backup is corrupt, cannot be decrypted, or was
 	// written by a newer etcd. If the PVCs of an earlier cluster with this name still exist, their
-	// data is used and the backup is not restored. Default: start empty.
+	// data is used and the backup is not restored. If the store has a later timeline of this cluster
+	// than the selected one, no member starts until you choose. Default: start empty.
 	// +optional
 	Restore *BackupSelector `json:"restore,omitempty"`
 

@@ -218,7 +218,7 @@ func (i *incident) bootstrapEachHistory() {
 		i.createDemo(withReplicas(1), withStore("main"), withRecovery)
 	}
 	recreate()
-	first := cure.Follow(i.t, advice.BootstrapArchivedHistory).Reached(i.waitForFirstAdvice(advice.BootstrapArchivedHistory))
+	first := cure.Follow(i.t, advice.BootstrapArchivedHistory).Reached(i.waitForAdvice(advice.BootstrapArchivedHistory))
 	i.run(first.Command())
 	first.Cured(i.waitForCure(archived, &keySet{i.cluster, present.prefix, nil}))
 

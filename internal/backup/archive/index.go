@@ -29,6 +29,18 @@ func (x Index) OfTimeline(id etcd.ClusterID) Index {
 	return x.Filter(func(n backupformat.SegmentName) bool { return n.Timeline == id })
 }
 
+// Timelines splits the index wherever another timeline begins.
+func (x Index) Timelines() (parts []Index) {
+	for len(x) > 0 {
+		length := slices.IndexFunc(x, func(n backupformat.SegmentName) bool { return n.Timeline != x[0].Timeline })
+		if length < 0 {
+			length = len(x)
+		}
+		parts, x = append(parts, slices.Clip(x[:length])), x[length:]
+	}
+	return parts
+}
+
 // Runs splits the index wherever a revision is missing, or another timeline begins.
 func (x Index) Runs() (runs []Index) {
 	for len(x) > 0 {

@@ -81,9 +81,17 @@ func (f *fixture) requireBothHistories(end int64, archived map[string]string) {
 	selection.NewCluster = "prod/demo"
 	_, _, err = f.restore(selection)
 	choices := regexp.MustCompile(`has one until (\S+) .* the backup (\S+) `).FindStringSubmatch(fmt.Sprint(err))
-	if t.Log(err); job.ReasonOf(err) != backupformat.CompetingTimelines || choices == nil ||
-		!slices.Equal(backupformat.AdviceOf(err), []string{advice.BootstrapArchivedHistory.Name, advice.BootstrapOtherHistory.Name}) {
+	if t.Log(err); job.ReasonOf(err) != backupformat.CompetingTimelines || choices == nil {
 		t.Fatal("a recovery does not offer both histories")
+	}
+	other, readErr := job.ReadManifest(t.Context(), f.store, "prod/demo/"+choices[2])
+	must(t, readErr)
+	want := []string{advice.BootstrapArchivedHistory.Name, advice.BootstrapOtherHistory.Name}
+	if other.Revision > end {
+		slices.Reverse(want)
+	}
+	if got := backupformat.AdviceOf(err); !slices.Equal(got, want) {
+		t.Errorf("the advice is %v, want the history with more writes first", got)
 	}
 	at, err := time.Parse(time.RFC3339, choices[1])
 	must(t, err)

@@ -25,6 +25,8 @@ type Result struct {
 	Advice []string `json:"advice,omitempty"`
 	// Histories is set if the failure is that a timeline has two: it has the end of the archive, and the backup with the other history.
 	Histories *Point `json:"histories,omitempty"`
+	// Choice has the other values for Advice, or is nil.
+	Choice *Choice `json:"choice,omitempty"`
 	// Warning explains why a successful Check or Probe could not delete objects.
 	Warning string `json:"warning,omitempty"`
 	// Location is the URL of the backup's data, or of the store.
@@ -70,10 +72,11 @@ type Recovery struct {
 	Backup string `json:"backup,omitempty"`
 	// Problem explains why a recovery would stop, or would not take the newest backup of the running cluster.
 	Problem string `json:"problem,omitempty"`
-	// Reason, Advice and Histories belong to Problem, as those of a Result belong to its Message.
+	// Reason, Advice, Histories and Choice belong to Problem, as those of a Result belong to its Message.
 	Reason    Reason   `json:"reason,omitempty"`
 	Advice    []string `json:"advice,omitempty"`
 	Histories *Point   `json:"histories,omitempty"`
+	Choice    *Choice  `json:"choice,omitempty"`
 	// Point is the state that the archive after Backup would reach, or nil if only Backup would be restored.
 	Point *Point `json:"point,omitempty"`
 	// Fork is set if Point is in a timeline that has no backup, and that the catalog therefore lacks.
@@ -105,7 +108,8 @@ func (r Result) Encode() []byte {
 	r.Message, r.Warning = truncateMessage(r.Message), truncateMessage(r.Warning)
 	if r.Recovery != nil {
 		r.Recovery = new(*r.Recovery)
-		r.Recovery.Problem, r.Recovery.Fork, r.Recovery.Histories = truncateMessage(r.Recovery.Problem), nil, nil // Only the plugin shows them.
+		r.Recovery.Problem = truncateMessage(r.Recovery.Problem)
+		r.Recovery.Fork, r.Recovery.Histories, r.Recovery.Choice = nil, nil, nil // Only the plugin shows them.
 	}
 	if r.Manifest != nil && r.Manifest.Encryption != nil {
 		m := *r.Manifest
@@ -126,6 +130,8 @@ func (r Result) Encode() []byte {
 		case utf8.RuneCountInString(r.Message) > 2*len(" ..."): // halving a shorter message and adding " ..." would not shorten it
 			// JSON escaping can make even the truncated message too long.
 			r.Message = string([]rune(r.Message)[:utf8.RuneCountInString(r.Message)/2]) + " ..."
+		case r.Choice != nil:
+			r.Choice = nil
 		default:
 			return []byte(`{"reason":"Failed","message":"the result is too long"}`)
 		}

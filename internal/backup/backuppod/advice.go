@@ -51,21 +51,23 @@ var nameableAdvice = []advice.Advice{
 	advice.GrantStoreAccess, advice.AllowStoreDeletion, advice.CheckStoreServer, advice.CheckStoreNetwork, advice.AuditStore,
 	advice.AddAgeIdentity, advice.TrustRotatedKey, advice.AllowUnprotected, advice.UseKeylessStore, advice.UsePlainSnapshot,
 	advice.ListBackups, advice.ChooseArchivedMoment, advice.BackUpTimeline, advice.CorrectExclude, advice.ExcludeFromRestore,
+	advice.SelectOwnInstead, advice.UseMovedCluster, advice.SelectMovedCluster,
 	advice.SelectOwnNewest, advice.StartWithoutBackup, advice.ChangeVersion, advice.ExpandVolumes, advice.RepairNewVolume,
 	advice.SetSourceUser, advice.ListVotersOfSource, advice.SetVerifyWith, advice.DisarmSourceAlarm, advice.EndOtherMove,
 	advice.CheckBackupImage, advice.SynchronizeClocks, advice.RaiseJobMemory, advice.FixInjectedContainer, advice.InspectJob,
 	advice.RestoreArchivedHistory, advice.KeepPresentHistory, advice.RestoreOtherHistory, advice.BootstrapArchivedHistory, advice.BootstrapOtherHistory,
 }
 
-// Advisor builds the advice for a Job from NewJob. A pod is not trusted with a command, so only Histories comes from its result.
+// Advisor builds the advice for a Job from NewJob. A pod is not trusted with a command, so only Histories and Choice come from its result.
 type Advisor struct {
 	Job *batchv1.Job
 	// StoreName is the name of the Job's EtcdBackupStore, or empty if that is unknown.
 	StoreName string
 	// ReadSecret, unless it is nil, returns the store's Secret or nil. Only the names of its keys become part of an advice.
 	ReadSecret func(name string) *corev1.Secret
-	// Histories is that field of the result, or nil. Its values only select data of the cluster, which the Job does anyway.
+	// Histories and Choice are those fields of the result, or nil. Their values only select data in the store, which the Job does anyway.
 	Histories *backupformat.Point
+	Choice    *backupformat.Choice
 }
 
 // Advise returns the advice for the reason and the names that the Job has reported. An unknown name gets none.
@@ -99,6 +101,8 @@ func (a Advisor) adapt(entry advice.Advice, r backupformat.Request) advice.Advic
 	switch entry {
 	case advice.ExcludeFromRestore:
 		return cmp.Or(advice.ExcludeAtBootstrap.If(isBootstrap), entry)
+	case advice.SelectMovedCluster:
+		return cmp.Or(advice.RecoverMovedCluster.If(isBootstrap), entry)
 	case advice.StartWithoutBackup:
 		return entry.If(isBootstrap)
 	case advice.SetS3Credentials, advice.SetStoreEndpoint, advice.TrustStoreCA, advice.SetStoreEncryption:
@@ -131,9 +135,10 @@ func (a Advisor) Fill(entry advice.Advice) advice.Advice {
 	if a.Histories != nil {
 		end, backup = backupformat.FormatMoment(a.Histories.Time), a.Histories.OtherHistory
 	}
-	entry = entry.With("time", end, "backup", backup,
+	entries, movedNamespace, movedCluster := a.readChoice()
+	entry = entry.With("time", end, "backup", backup, "entries", strings.Join(entries, ", "), "newNamespace", movedNamespace, "newCluster", movedCluster,
 		"job", a.Job.Name, "kind", a.ownerKind(), "field", field, "store", a.StoreName, "secret", SecretName(a.Job), "pvc", MountedPVCName(a.Job),
-		"source", r.Source.SecretName, "exclude", strings.Join(append(r.Selection.Exclude, "ENTRY"), ", "), // A patch replaces the whole list.
+		"source", r.Source.SecretName, "exclude", strings.Join(slices.Concat(r.Selection.Exclude, entries), ", "), // A patch replaces the whole list.
 		"idKey", cmp.Or(findKey(secret, "access-key-id"), "access-key-id"), "secretKey", cmp.Or(findKey(secret, "secret-access-key"), "secret-access-key"),
 		"tokenKey", findKey(secret, "session-token"), "endpointKey", cmp.Or(findKey(secret, "endpoint"), "endpoint"),
 		"azureKey", cmp.Or(findKey(secret, "account-key"), findKey(secret, "sas-token"), "account-key"))
@@ -141,6 +146,22 @@ func (a Advisor) Fill(entry advice.Advice) advice.Advice {
 		return entry.Proven()
 	}
 	return entry
+}
+
+// readChoice returns the values of Choice. The Job of an earlier release reports none, and gets placeholders.
+func (a Advisor) readChoice() (entries []string, movedNamespace, movedCluster string) {
+	const maxEntries = 64 // the limit of the schema
+	entries, movedNamespace, movedCluster = []string{"ENTRY"}, "NEW_NAMESPACE", "NEW_CLUSTER"
+	choice := cmp.Or(a.Choice, &backupformat.Choice{})
+
+	hasOnlyWords := !slices.ContainsFunc(choice.Exclude, func(entry string) bool { return !advice.IsPlainWord(entry) })
+	if hasOnlyWords && len(choice.Exclude) > 0 && len(choice.Exclude) <= maxEntries {
+		entries = choice.Exclude
+	}
+	if namespace, cluster, _ := strings.Cut(choice.MovedTo, "/"); advice.IsPlainWord(namespace) && advice.IsPlainWord(cluster) {
+		movedNamespace, movedCluster = namespace, cluster
+	}
+	return entries, movedNamespace, movedCluster
 }
 
 // ownerKind returns the kind whose spec has the Job's settings. A Job of the plugin has those of its store.

@@ -73,3 +73,23 @@ func TestJobsNameOnlyAcceptedAdvice(t *testing.T) {
 		t.Error("no advice was found")
 	}
 }
+
+// TestAdviceHasChoice verifies that the values of a result enter the command, unless a shell could interpret them.
+func TestAdviceHasChoice(t *testing.T) {
+	request := backupformat.Request{Probe: &backupformat.Probe{}, Selection: backupformat.Selection{Exclude: []string{"a1"}}}
+	job := NewJob(v1alpha1.EtcdBackupStoreSpec{URL: "volume://backups"}, Settings{}, request)
+	job.OwnerReferences = []metav1.OwnerReference{{Kind: v1alpha1.KindEtcdCluster, Controller: new(true)}}
+	for _, c := range []struct {
+		choice                 *backupformat.Choice
+		wantMoved, wantExclude string
+	}{
+		{&backupformat.Choice{Exclude: []string{"b1", "b2"}, MovedTo: "new/demo"}, `"clusterNamespace":"new","clusterName":"demo"`, `["a1","b1","b2"]`},
+		{&backupformat.Choice{Exclude: []string{"b1", "'; true"}, MovedTo: "new/$(true)"}, `"NEW_CLUSTER"`, `["a1","ENTRY"]`},
+		{nil, `"NEW_CLUSTER"`, `["a1","ENTRY"]`},
+	} {
+		got := Advisor{Job: job, Choice: c.choice}.Advise(backupformat.CompetingTimelines, []string{"SelectMovedCluster", "ExcludeFromRestore"})
+		if !strings.Contains(got[0].Command, c.wantMoved) || !strings.Contains(got[1].Command, c.wantExclude) || got[0].DeletesData || !got[1].DeletesData {
+			t.Errorf("%+v: got %+v", c.choice, got)
+		}
+	}
+}

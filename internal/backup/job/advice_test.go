@@ -1,10 +1,8 @@
 package job
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
 	"testing"
 
 	"filippo.io/age"
@@ -23,7 +21,8 @@ import (
 // follow verifies that run fails with the advice, and succeeds after the fix, which gets that error.
 func follow(c *cure.Cure, run func() error, fix func(error)) {
 	err := run()
-	c.Reached(message.New(fmt.Sprint(err), backuppod.Advisor{Job: &batchv1.Job{}}.Advise(ReasonOf(err), backupformat.AdviceOf(err))...))
+	advisor := backuppod.Advisor{Job: &batchv1.Job{}, Choice: backupformat.ChoiceOf(err)}
+	c.Reached(message.New(fmt.Sprint(err), advisor.Advise(ReasonOf(err), backupformat.AdviceOf(err))...))
 	fix(err)
 	if err := run(); err != nil {
 		c.Cured(ReasonOf(err), err)
@@ -75,7 +74,7 @@ func TestKeyAdvice(t *testing.T) {
 func TestSelectionAdvice(t *testing.T) {
 	var a archived
 	exclude := func(err error) {
-		must(t, json.Unmarshal([]byte(regexp.MustCompile(`\[".*?\]`).FindString(fmt.Sprint(err))), &a.selector.Exclude))
+		a.selector.Exclude = backupformat.ChoiceOf(err).Exclude
 	}
 	saveNewest := func() backupformat.Manifest { return a.save(2, a.timeline) }
 	distrust := func() { a.selector.SignedBy[0] = make([]byte, 32) }

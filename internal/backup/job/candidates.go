@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/lib/advice"
-	"github.com/quorate/quorate/internal/lib/timeline"
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // maxChoices is the number of competing timelines that a message describes.
@@ -25,6 +25,8 @@ type candidate struct {
 	problem error
 	// archivedUntil is the end of its timeline's archive, or zero if that is not after the backup.
 	archivedUntil time.Time
+	// segments is the whole archive of its timeline.
+	segments archive.Index
 	// fork is set if this is no stored backup, but the first state of a timeline. Name is then that of the
 	// backup from which the state is merged.
 	fork *fork
@@ -53,11 +55,11 @@ func (c candidate) mayBeNewerThan(good candidate) bool {
 	return c.CreatedAt.After(good.CreatedAt) || !c.storedAt.Before(good.storedAt) || ReasonOf(c.problem) == backupformat.UnknownFormat
 }
 
-// precedes reports whether the backup and its archive end before the timeline of a later backup began. The first revision of a
-// fork is derived from its time. A timeline that was replaced in place cannot have outlived its successor's start.
-func (c candidate) precedes(later candidate) bool {
-	return c.lastSeen().Before(later.CreatedAt) &&
-		(timeline.MinRevision(c.lastSeen(), 0) <= later.Timeline.FirstRevision || slices.Contains(later.Timeline.Replaced, c.TimelineID()))
+// span returns the backup's timeline, as if this were its only backup.
+func (c candidate) span() span {
+	s := span{Record: c.Timeline, dir: path.Dir(c.Name) + "/", lastSeen: c.lastSeen(), backedUp: c.Revision, segments: c.segments}
+	s.ID, s.began = c.TimelineID(), c.Timeline.BeganBy(c.CreatedAt)
+	return s
 }
 
 // candidates is sorted newest first.
@@ -79,25 +81,43 @@ func (cs candidates) timelines() (ids []string) {
 	return slices.Compact(ids)
 }
 
-// heads returns the newest good backup of each timeline that no other one continues. A parent that was still backed up or archived
-// after a fork is a head too: both clusters were running, and either may have had the clients.
-func (cs candidates) heads() candidates {
-	var newest candidates
+// newestOfEach returns the newest good backup of each timeline.
+func (cs candidates) newestOfEach() (newest candidates) {
 	for _, c := range cs {
 		if c.problem == nil && !slices.ContainsFunc(newest, func(n candidate) bool { return n.TimelineID() == c.TimelineID() }) {
 			newest = append(newest, c)
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(newest), func(c candidate) (continued bool) {
-		for _, other := range newest {
-			if other.Timeline.Supersedes(c.TimelineID()) {
-				if continued = c.precedes(other); !continued {
-					break
-				}
+	return newest
+}
+
+// spans returns the timelines that have a good backup.
+func (cs candidates) spans() (spans []span) {
+	for _, c := range cs.newestOfEach() {
+		spans = append(spans, c.span())
+	}
+	return spans
+}
+
+// heads returns the newest good backup of each timeline that no other one continues.
+func (cs candidates) heads() candidates {
+	known := cs.spans()
+	return slices.DeleteFunc(cs.newestOfEach(), func(c candidate) bool { return c.span().isContinuedIn(known) })
+}
+
+// compareData orders the timeline with more data first. That is the one with more writes since a common ancestor. Unrelated
+// timelines have no common revisions, so the size of their databases decides.
+func (cs candidates) compareData(a, b span) int {
+	size := func(s span) (largest int64) {
+		for _, c := range cs.newestOfEach() {
+			if c.TimelineID() == s.ID || s.Lineage != 0 && c.Timeline.Lineage == s.Lineage {
+				largest = max(largest, c.Plain.Size)
 			}
 		}
-		return continued
-	})
+		return largest
+	}
+	known := cs.spans()
+	return cmp.Or(cmp.Compare(size(b), size(a)), cmp.Compare(b.countWrites(known), a.countWrites(known)))
 }
 
 // selectNewest returns the backup to restore, or one with a problem if that may be the newest. It fails if cs is empty.
@@ -108,15 +128,37 @@ func (cs candidates) selectNewest() (candidate, error) {
 			return c, nil
 		}
 	}
-	if len(heads) == 1 {
+	switch len(heads) {
+	case 0:
+		return candidate{}, backupformat.NoBackup.Errorf("no backup is the newest")
+	case 1:
 		return heads[0], nil
 	}
-	var choices []string
-	for _, head := range heads[:min(len(heads), maxChoices)] {
-		choices = append(choices, describeExclude(cs.rivalsOf(head)...)+" selects "+head.describe())
+
+	slices.SortStableFunc(heads, func(a, b candidate) int { return cs.compareData(a.span(), b.span()) })
+	return candidate{}, (&competitionError{backups: cs, heads: heads}).withAdvice(0)
+}
+
+// competitionError means that the user must choose between timelines. heads has the one with the most data first.
+type competitionError struct{ backups, heads candidates }
+
+// Error implements error.
+func (e *competitionError) Error() string { return fmt.Sprintf("%d timelines compete", len(e.heads)) }
+
+// withAdvice returns the error with its reason, and with the exclusion that selects each timeline. It offers only the timeline of a
+// running cluster, if that is among them.
+func (e *competitionError) withAdvice(running etcd.ClusterID) error {
+	heads := e.heads[:min(len(e.heads), maxChoices)]
+	if i := slices.IndexFunc(e.heads, func(c candidate) bool { return c.TimelineID() == running }); i >= 0 && running != 0 {
+		heads = e.heads[i : i+1]
 	}
-	err := backupformat.CompetingTimelines.Errorf("%d timelines compete. %s", len(heads), strings.Join(choices, ". "))
-	return candidate{}, backupformat.Advise(err, advice.ExcludeFromRestore)
+
+	var choices []string
+	for _, head := range heads {
+		choices = append(choices, describeExclude(e.backups.rivalsOf(head)...)+" selects "+head.describe())
+	}
+	err := backupformat.CompetingTimelines.Errorf("%w. %s", e, strings.Join(choices, ". "))
+	return adviseExclude(err, e.backups.rivalsOf(heads[0]))
 }
 
 // rivalsOf returns the timelines to exclude so that head is selected. Excluding one can uncover its parent.

@@ -94,6 +94,8 @@ func (e *historiesError) withAdvice() error {
 	switch {
 	case e.isRunning:
 		return backupformat.Advise(err, advice.RestoreArchivedHistory.If(e.hasBase), advice.KeepPresentHistory)
+	case e.newCluster != "" && e.diverged.Revision > e.diverged.divergedFrom.Revision: // The history with more writes comes first.
+		return backupformat.Advise(err, advice.BootstrapOtherHistory, advice.BootstrapArchivedHistory.If(e.hasBase))
 	case e.newCluster != "":
 		return backupformat.Advise(err, advice.BootstrapArchivedHistory.If(e.hasBase), advice.BootstrapOtherHistory)
 	}

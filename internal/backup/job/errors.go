@@ -52,12 +52,16 @@ func addContext(err error, format string, args ...any) error {
 	return fmt.Errorf("%s: %w", fmt.Sprintf(format, args...), err)
 }
 
-// describeExclude begins a sentence about the effect of further entries in exclude. Only the Job knows them, so they belong to the cause.
+// describeExclude begins a sentence about the effect of further entries in exclude. The advice has only the first choice.
 func describeExclude(entries ...string) string {
 	return `Adding exclude: ["` + strings.Join(entries, `", "`) + `"]`
 }
 
 // offerExclude adds to err the effect of further entries in exclude, and the advice to add them.
 func offerExclude(err error, effect string, entries ...string) error {
-	return backupformat.Advise(fmt.Errorf("%w. %s %s", err, describeExclude(entries...), effect), advice.ExcludeFromRestore)
+	return adviseExclude(fmt.Errorf("%w. %s %s", err, describeExclude(entries...), effect), entries)
+}
+
+func adviseExclude(err error, entries []string) error {
+	return backupformat.Advise(backupformat.WithChoice(err, backupformat.Choice{Exclude: entries}), advice.ExcludeFromRestore)
 }

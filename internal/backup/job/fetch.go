@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/store"
 	"github.com/quorate/quorate/internal/backup/stream"
 	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // Reader reads the backups and the archive in one store.
@@ -28,6 +29,8 @@ type Reader struct {
 
 	// keepPath, unless it is empty, receives the result of a merge.
 	keepPath string
+	// running, unless it is zero, is the timeline of the cluster whose recovery is only checked. No advice gives it up.
+	running etcd.ClusterID
 }
 
 // Trust holds the requirements that protect a restore from an attacker with write access to the store. Zero fields are

@@ -38,12 +38,22 @@ func (f *fork) explainError(err error) error {
 	return err
 }
 
-// findWithoutBase returns the timelines that have no backup, and were archived after a time.
-func (found view) findWithoutBase(after time.Time) (ids []etcd.ClusterID) {
-	for _, n := range found.segments {
-		if n.Time.After(after) && !slices.Contains(ids, n.Timeline) &&
-			!slices.ContainsFunc(found.backups, func(c candidate) bool { return c.Timeline.ID == n.Timeline }) {
-			ids = append(ids, n.Timeline)
+// findWithoutBase returns the timelines that have no backup, and were archived after a backup, which may be zero. If its timeline
+// has run again since a failover, they may be older than that backup.
+func (found view) findWithoutBase(selected candidate) (ids []etcd.ClusterID) {
+	oldest := selected.CreatedAt
+	for _, c := range found.backups {
+		if c.problem == nil && c.Timeline.ID == selected.Timeline.ID && c.CreatedAt.Before(oldest) {
+			oldest = c.CreatedAt
+		}
+	}
+
+	for _, segments := range found.segments.Timelines() {
+		id, end := segments[0].Timeline, segments.End()
+		hasBackup := slices.ContainsFunc(found.backups, func(c candidate) bool { return c.Timeline.ID == id })
+		mayBeFork := end.After(oldest) && segments[0].After > selected.Revision && !selected.Timeline.Supersedes(id)
+		if !hasBackup && (end.After(selected.CreatedAt) || mayBeFork) {
+			ids = append(ids, id)
 		}
 	}
 	return ids
@@ -52,10 +62,10 @@ func (found view) findWithoutBase(after time.Time) (ids []etcd.ClusterID) {
 // addForks adds the first state of each timeline that has none of the backups that the selection allows, is later than those, and
 // can be continued exactly. checkNoTimelineWithoutBase reports the timelines that remain without any backup.
 func (r Reader) addForks(ctx context.Context, s backupformat.Selection, found *view) error {
-	var newest time.Time
+	var newest candidate
 	allowed := view{backups: filterByMoment(s, found.backups), segments: found.segments}
 	if heads := allowed.backups.heads(); len(heads) > 0 {
-		newest = heads[0].CreatedAt
+		newest = heads[0]
 	}
 	for _, id := range allowed.findWithoutBase(newest) {
 		if c, err := r.findFork(ctx, *found, id); err == nil {
@@ -82,7 +92,7 @@ func (r Reader) findFork(ctx context.Context, found view, id etcd.ClusterID) (c 
 		return c, err
 	}
 	t := first.Timeline
-	c.Timeline, c.Revision, c.CreatedAt, c.archivedUntil = t, t.FirstRevision, own[0].Time, own.End()
+	c.Timeline, c.Revision, c.CreatedAt, c.archivedUntil, c.segments = t, t.FirstRevision, own[0].Time, own.End(), own
 	if len(first.Marks) > 0 {
 		c.CreatedAt = time.UnixMilli(first.Marks[0].UnixMilli).UTC()
 	}
@@ -92,7 +102,7 @@ func (r Reader) findFork(ctx context.Context, found view, id etcd.ClusterID) (c 
 	case len(connected) == 0 || own[0].After != t.FirstRevision || first.Previous != "":
 		return c, backupformat.NotArchived.Errorf("its archive lacks its beginning")
 	}
-	if c.fork, err = r.planFork(ctx, found, t); err == nil {
+	if c.fork, err = r.planFork(ctx, found.withGivenUp(), t); err == nil {
 		c.Name, c.storedAt = c.fork.parent.Name, c.CreatedAt
 	}
 	return c, err
@@ -135,7 +145,7 @@ func (r Reader) planFork(ctx context.Context, found view, t timeline.Record) (*f
 
 // checkNoTimelineWithoutBase fails if a timeline has no backup, and was archived after the selected one, which may be zero.
 func (r Reader) checkNoTimelineWithoutBase(ctx context.Context, found view, selected candidate) error {
-	ids := found.findWithoutBase(selected.CreatedAt)
+	ids := found.findWithoutBase(selected)
 	if len(ids) == 0 {
 		return nil
 	}

@@ -152,8 +152,13 @@ func TestInexactFork(t *testing.T) {
 		a := newArchived(t)
 		a.saveBase(10, 2, 10)
 		a.putSegments(10, 15, 20)
-		survivor(a, 20).putSegments(100, 110)
-		a.wantRevision(a.selector, 110)
+		first := timeline.MinRevision(atSecond(100), 0)
+		recovered := a.restoredTo(0xa2, 20, first)
+		recovered.timeline.Recoveries, recovered.timeline.Replaced = 1, nil
+		segment := recovered.newSegment(first, first+10, 110)
+		segment.Marks = segment.Marks[len(segment.Marks)-1:]
+		a.putSegment(segment)
+		a.wantRevision(a.selector, first+10)
 	})
 }
 

@@ -172,9 +172,13 @@ func (r Reader) Catalog(ctx context.Context, dir string) (entries []backupformat
 
 // view is the inventory of one cluster as a selection sees it: without the excluded backups and timelines, and with trust checked.
 type view struct {
+	// stored lacks only the backups that are excluded by name.
+	stored   *Inventory
 	backups  candidates
 	segments archive.Index
 	exclude  []string
+	// givenUp has the backups of the excluded timelines. A later timeline without a backup still starts from one of them.
+	givenUp candidates
 	// manifests counts the backups, and hasData reports whether there is data of any. Both include excluded backups.
 	manifests int
 	hasData   bool
@@ -194,7 +198,11 @@ func (r Reader) readView(ctx context.Context, dir string, exclude []string) (fou
 	if err != nil {
 		return found, err
 	}
-	found = view{backups: inv.backups.without(exclude), exclude: exclude, manifests: len(inv.backups), hasData: len(inv.data) > 0}
+	found = view{exclude: exclude, manifests: len(inv.backups), hasData: len(inv.data) > 0}
+	found.stored = &Inventory{dir: dir, Segments: inv.Segments, backups: slices.DeleteFunc(slices.Clone(inv.backups), func(c candidate) bool {
+		return slices.Contains(exclude, path.Base(c.Name))
+	})}
+	found.backups = slices.Clone(found.stored.backups)
 	found.segments = inv.Segments.Filter(func(n backupformat.SegmentName) bool {
 		return len(exclude) == 0 || !slices.Contains(exclude, n.Timeline.String())
 	})
@@ -203,15 +211,28 @@ func (r Reader) readView(ctx context.Context, dir string, exclude []string) (fou
 			found.backups[i].problem = r.Trust.checkTrusted(r.Store, c.Manifest)
 		}
 	}
-	for _, run := range found.segments.Runs() {
-		end := run.End()
+	for _, segments := range found.segments.Timelines() {
+		end := segments.End()
 		for i, c := range found.backups {
-			if c.Timeline.ID == run[0].Timeline && end.After(c.lastSeen()) {
+			if c.Timeline.ID != segments[0].Timeline {
+				continue
+			}
+			if found.backups[i].segments = segments; end.After(c.CreatedAt) {
 				found.backups[i].archivedUntil = end
 			}
 		}
 	}
+	found.givenUp = slices.DeleteFunc(slices.Clone(found.backups), func(c candidate) bool { return !slices.Contains(exclude, c.TimelineID().String()) })
+	found.backups = found.backups.without(exclude)
 	return found, nil
+}
+
+// withGivenUp returns the view with its excluded timelines.
+func (found view) withGivenUp() view {
+	if found.stored != nil {
+		found.backups, found.givenUp, found.segments = slices.Concat(found.backups, found.givenUp), nil, found.stored.Segments
+	}
+	return found
 }
 
 // periods returns a period for each usable backup. They may overlap, and are single moments without an archive.

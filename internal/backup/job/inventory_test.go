@@ -94,8 +94,9 @@ func TestInventoryReadsOnce(t *testing.T) {
 				listings += count
 			}
 		}
-		if manifests != backups || listings != 2 {
-			t.Errorf("%s: %d manifests were read, in %d listings; want %d, and one listing each of backups and segments", name, manifests, listings, backups)
+		if manifests != backups || listings != 3 {
+			t.Errorf("%s: %d manifests were read, in %d listings; want %d, and one listing each of backups, segments and other clusters",
+				name, manifests, listings, backups)
 		}
 	}
 }

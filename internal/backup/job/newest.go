@@ -54,34 +54,50 @@ func isUnusableBase(err error) bool {
 	return ReasonOf(err).IsUnusableBackup() && !isSegment && !isVerification
 }
 
-// resolve returns the state that a selection stands for. If that is the newest, its base may have a problem.
+// resolve returns the state that a selection stands for. If that is the newest, its base may have a problem. Every restore, dry run
+// and check of a recovery selects here.
 func (r Reader) resolve(ctx context.Context, selection backupformat.Selection) (s selected, err error) {
-	if s.Selection = selection; s.AllowUnprotected {
+	if selection.AllowUnprotected {
 		r.Trust = Trust{}
 	}
-	switch {
-	case s.File != "" && (r.Trust.Encrypted || len(r.Trust.SignedBy) > 0):
-		return s, backupformat.Advise(backupformat.NotTrusted.Errorf(
-			"%s is a plain file, and its EtcdBackupStore requires encryption or a signature", r.Store.URL(s.File)), advice.AllowUnprotected)
-	case s.File != "":
-		return s, nil
-	case s.Name != "" && s.Point == nil:
-		s.base.Manifest, err = r.findManifest(ctx, s.Name, s.SHA256)
-		return s, err
-	case s.Name != "":
-		if s.base.Manifest, err = r.findManifest(ctx, s.Name, ""); err == nil {
-			s.base, s.plan, err = r.repeatPlan(ctx, s.base, *s.Point)
+	if selection.IsNamed() {
+		if s, err = r.resolveNamed(ctx, selection); err == nil {
+			err = r.checkNotReplaced(ctx, s)
 		}
 		return s, err
 	}
+
+	s.Selection = selection
 	if s.found, err = r.listCandidates(ctx, selection); err != nil {
 		return s, err
 	}
-	if s.base, err = s.found.selectBase(selection); err == nil && s.base.problem == nil {
-		s.plan, err = r.planMerge(ctx, selection, s.found, s.base)
-		s.plan.otherHistory = s.found.findOtherHistory(s.base)
-	} else if s.HasMoment() && !s.base.archivedUntil.IsZero() && ReasonOf(s.base.problem) == backupformat.NotTrusted {
-		s.base.problem = backupformat.Advise(s.base.problem, advice.UseKeylessStore)
+	if s.base, err = s.found.selectBase(selection); err != nil || s.base.problem != nil {
+		if s.HasMoment() && !s.base.archivedUntil.IsZero() && ReasonOf(s.base.problem) == backupformat.NotTrusted {
+			s.base.problem = backupformat.Advise(s.base.problem, advice.UseKeylessStore)
+		}
+		return s, err
+	}
+	if err = r.checkNotReplaced(ctx, s); err != nil {
+		return s, err
+	}
+
+	s.plan, err = r.planMerge(ctx, selection, s.found, s.base)
+	s.plan.otherHistory = s.found.findOtherHistory(s.base)
+	return s, err
+}
+
+func (r Reader) resolveNamed(ctx context.Context, selection backupformat.Selection) (s selected, err error) {
+	switch s.Selection = selection; {
+	case s.File != "" && (r.Trust.Encrypted || len(r.Trust.SignedBy) > 0):
+		err = backupformat.Advise(backupformat.NotTrusted.Errorf(
+			"%s is a plain file, and its EtcdBackupStore requires encryption or a signature", r.Store.URL(s.File)), advice.AllowUnprotected)
+	case s.File != "":
+	case s.Point == nil:
+		s.base.Manifest, err = r.findManifest(ctx, s.Name, s.SHA256)
+	default:
+		if s.base.Manifest, err = r.findManifest(ctx, s.Name, ""); err == nil {
+			s.base, s.plan, err = r.repeatPlan(ctx, s.base, *s.Point)
+		}
 	}
 	return s, err
 }
@@ -100,6 +116,7 @@ func (r Reader) offerFallback(ctx context.Context, s selected, cause error) erro
 	for exclude := []string{path.Base(s.base.Name)}; len(exclude) <= maxUnusable; {
 		found := s.found
 		found.backups = slices.DeleteFunc(found.backups.without(exclude), func(c candidate) bool { return c.fork != nil || c.isDiverged() })
+		found.givenUp = found.givenUp.without(exclude)
 		err := r.addForks(ctx, s.Selection, &found)
 		remaining := filterByMoment(s.Selection, found.backups)
 		if err == nil && len(remaining) == 0 {
@@ -138,17 +155,12 @@ func (r Reader) listCandidates(ctx context.Context, s backupformat.Selection) (v
 	if err == nil {
 		err = r.addForks(ctx, s, &found)
 	}
-	allowed, own := filterByMoment(s, found.backups), found
-	if err == nil && s.NewCluster != "" && s.NewCluster+"/" != s.Dir() {
-		own, err = r.readView(ctx, s.NewCluster+"/", s.Exclude)
-		if newest, _ := own.backups.selectNewest(); isStoreError(newest.problem) { // It may be the cluster's newest data.
-			err = offerExclude(newest.problem, "gives up this cluster's own backup", path.Base(newest.Name))
-		}
+	if err != nil || len(filterByMoment(s, found.backups)) > 0 && time.Until(s.At) < maxClockSkew {
+		return found, err
 	}
-	if err == nil && s.NewCluster != "" {
-		err = checkNotBypassed(own.backups, allowed)
-	}
-	if err != nil || len(allowed) > 0 && time.Until(s.At) < maxClockSkew {
+
+	own, err := r.readOwnView(ctx, s, found)
+	if err != nil {
 		return found, err
 	}
 	return found, r.explainNoCandidate(ctx, s, found, own)
@@ -183,15 +195,4 @@ func confirmEmpty(ctx context.Context, st Store, directory string) error {
 		return err
 	}
 	return backupformat.Advise(backupformat.NoBackup.Errorf("%s %w", st.URL(directory), ErrStoreEmpty), advice.ListBackups, advice.StartWithoutBackup)
-}
-
-// checkNotBypassed returns an error if a whole timeline of a new cluster's own backups is not among the allowed ones.
-// That happens when at, revision or clusterName is left in a manifest after a restore, and would restore the same old data again.
-func checkNotBypassed(own, allowed candidates) error {
-	bypassed := slices.DeleteFunc(own.without(allowed.timelines()), func(c candidate) bool { return c.CreatedAt.IsZero() })
-	if len(allowed) == 0 || len(bypassed) == 0 {
-		return nil
-	}
-	err := backupformat.CompetingTimelines.Errorf("at, revision, clusterName or clusterNamespace bypasses this cluster's own backup %s", bypassed[0].describe())
-	return offerExclude(backupformat.Advise(err, advice.SelectOwnNewest), "gives that backup up", bypassed.timelines()...)
 }

@@ -101,6 +101,7 @@ func (h *history) wantChoices(reason backupformat.Reason, want ...string) {
 }
 
 // TestNewestByTimeline verifies which histories have one newest backup, and that the user can choose in all others.
+// The choice with the most writes comes first.
 func TestNewestByTimeline(t *testing.T) {
 	type byHour = map[int]timeline.Record
 	first, child, stranger := firstTimeline, forkAt(3, 0xa2, firstTimeline), timeline.Origin{}.Begin(0xb1, 0)
@@ -115,8 +116,8 @@ func TestNewestByTimeline(t *testing.T) {
 		"an empty start":                 {byHour{1: first, 4: child, 5: stranger}, []string{"h5", "h4"}},
 		"two branches":                   {byHour{1: first, 4: child, 6: forkAt(5, 0xa3, first)}, []string{"h6", "h4"}},
 		"the parent outlives its child":  {byHour{1: first, 4: child, 5: first}, []string{"h5", "h4"}},
-		"the parent outlives the fork":   {byHour{4: first, 5: child}, []string{"h5", "h4"}},
-		"the parent outlives one of two": {byHour{4: first, 5: child, 7: forkAt(6, 0xa3, child)}, []string{"h7", "h4"}},
+		"the parent outlives the fork":   {byHour{4: first, 5: child}, []string{"h4", "h5"}},
+		"the parent outlives one of two": {byHour{4: first, 5: child, 7: forkAt(6, 0xa3, child)}, []string{"h4", "h7"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newHistory(t)

@@ -20,7 +20,14 @@ var recoveryRefusals = []backupformat.Reason{backupformat.NotTrusted, backupform
 // own Job has verified, and reads only a sample of the archive. newest is the newest backup of the running cluster in the store, or
 // nil. An error means that the store could not be read.
 func (r Reader) CheckRecovery(ctx context.Context, selection backupformat.Selection, newest *backupformat.Manifest) (backupformat.Recovery, error) {
+	if newest != nil {
+		r.running = newest.TimelineID()
+	}
 	s, err := r.resolve(ctx, selection)
+	if competition, ok := errors.AsType[*competitionError](err); ok {
+		err = competition.withAdvice(r.running)
+	}
+
 	switch histories, _ := errors.AsType[*historiesError](err); {
 	case histories != nil:
 		histories.isRunning = newest != nil && newest.Timeline.ID == histories.diverged.Timeline.ID
@@ -52,7 +59,10 @@ func newRecovery(problem error) backupformat.Recovery {
 	if problem == nil {
 		return backupformat.Recovery{}
 	}
-	return backupformat.Recovery{Problem: problem.Error(), Reason: ReasonOf(problem), Advice: backupformat.AdviceOf(problem), Histories: HistoriesOf(problem)}
+	return backupformat.Recovery{
+		Problem: problem.Error(), Reason: ReasonOf(problem),
+		Advice: backupformat.AdviceOf(problem), Histories: HistoriesOf(problem), Choice: backupformat.ChoiceOf(problem),
+	}
 }
 
 // Preview describes the state that Read would restore, and checks only the sample that CheckRecovery does. The selection must name

@@ -64,10 +64,19 @@ func (s site) backUp(hour int) backupformat.Manifest {
 
 // archive stores a segment that ends half an hour after an hour, and has the given number of writes.
 func (s site) archive(hour int, writes int64) backupformat.SegmentName {
+	return s.archiveAt(atHour(hour).Add(30*time.Minute), s.revision(), writes)
+}
+
+// archiveFromStart stores the first segment of a timeline, which needs no backup of its own.
+func (s site) archiveFromStart(hour int) {
+	s.archiveAt(atHour(hour).Add(30*time.Minute), s.record.FirstRevision, s.revision()-s.record.FirstRevision)
+}
+
+func (s site) archiveAt(end time.Time, after, writes int64) backupformat.SegmentName {
 	a := archived{history: s.history, timeline: s.record, value: "genuine"}
-	segment := a.newSegment(s.revision(), s.revision()+writes, 0)
+	segment := a.newSegment(after, after+writes, 0)
 	segment.Name.Namespace, segment.Name.Cluster = s.names()
-	segment.Name.Time, segment.Name.Puts = atHour(hour).Add(30*time.Minute), writes
+	segment.Name.Time, segment.Name.Puts = end, writes
 	segment.Marks = segment.Marks[len(segment.Marks)-1:]
 	segment.Marks[0].UnixMilli = segment.Name.Time.UnixMilli()
 	a.putSegment(segment)

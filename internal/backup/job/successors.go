@@ -36,7 +36,7 @@ func (r Reader) findSuccessors(ctx context.Context, inv *Inventory, id etcd.Clus
 	for _, s := range known {
 		if s.ID == id {
 			own = s
-		} else if s.dir == inv.dir {
+		} else {
 			ids = append(ids, s.ID)
 		}
 	}
@@ -72,18 +72,9 @@ func (inv *Inventory) withoutLater(id etcd.ClusterID, cutoff time.Time) *Invento
 	}
 }
 
-// span is a timeline, and the time in which the trusted objects of one directory show it.
-type span struct {
-	timeline.Record
-	dir string
-	// began and lastSeen are zero if the directory has no object of the timeline.
-	began, lastSeen time.Time
-	segments        archive.Index
-}
-
 // readSpans returns the timelines that have a trusted backup or segment in the directory of one cluster.
 func (r Reader) readSpans(ctx context.Context, inv *Inventory) (spans []span, _ error) {
-	add := func(record timeline.Record, first, last time.Time, segments archive.Index) {
+	add := func(record timeline.Record, first, last time.Time, backedUp int64, segments archive.Index) {
 		i := slices.IndexFunc(spans, func(s span) bool { return s.ID == record.ID })
 		if i < 0 {
 			i, spans = len(spans), append(spans, span{Record: record, dir: inv.dir, began: record.BeganBy(first), lastSeen: last, segments: segments})
@@ -94,28 +85,24 @@ func (r Reader) readSpans(ctx context.Context, inv *Inventory) (spans []span, _ 
 		if last.After(spans[i].lastSeen) {
 			spans[i].lastSeen = last
 		}
+		spans[i].backedUp = max(spans[i].backedUp, backedUp)
 	}
 
-	for rest := inv.Segments; len(rest) > 0; {
-		count := slices.IndexFunc(rest, func(n backupformat.SegmentName) bool { return n.Timeline != rest[0].Timeline })
-		if count < 0 {
-			count = len(rest)
-		}
-		record, segments, err := r.trimToTrusted(ctx, rest[:count])
+	for _, all := range inv.Segments.Timelines() {
+		record, segments, err := r.trimToTrusted(ctx, all)
 		if err != nil {
 			return nil, err
 		}
 		if len(segments) > 0 {
 			// The first segments of an archiver that catches up have no time.
 			first := max(0, slices.IndexFunc(segments, func(n backupformat.SegmentName) bool { return n.Time.UnixMilli() > 0 }))
-			add(record, segments[first].Time, segments.End(), segments)
+			add(record, segments[first].Time, segments.End(), 0, segments)
 		}
-		rest = rest[count:]
 	}
 
 	for _, c := range inv.backups {
 		if c.problem == nil && c.Timeline.ID != 0 && r.Trust.checkTrusted(r.Store, c.Manifest) == nil {
-			add(c.Timeline, c.CreatedAt, c.CreatedAt, nil)
+			add(c.Timeline, c.CreatedAt, c.CreatedAt, c.Revision, nil)
 		}
 	}
 	return spans, nil
@@ -149,49 +136,6 @@ func onlyOutage(ctx context.Context, err error) error {
 	return ctx.Err()
 }
 
-// successorsAmong returns the timelines that have taken the place of s, or that of one which has.
-func (s span) successorsAmong(known []span) []span {
-	chain := []span{s}
-	for i := 0; i < len(chain); i++ {
-		for _, later := range known {
-			isNew := !s.Supersedes(later.ID) && !slices.ContainsFunc(chain, func(c span) bool { return c.ID == later.ID })
-			if isNew && later.succeeds(chain[i], known) {
-				chain = append(chain, later)
-			}
-		}
-	}
-	return chain[1:]
-}
-
-// succeeds reports whether s has taken the place of an earlier timeline. Only a move does that from another directory, so a copy
-// never does.
-func (s span) succeeds(earlier span, known []span) bool {
-	isSameName, beganAfterEnd := s.dir == earlier.dir, s.began.After(earlier.lastSeen)
-	switch {
-	case earlier.Supersedes(s.ID):
-		return false
-	case s.Ended() == earlier.ID && s.IsMove():
-		return !earlier.hasPutsAfter(s.ForkRevision) // Otherwise the move was canceled.
-	case s.Ended() == earlier.ID:
-		return isSameName
-	case isSameName && beganAfterEnd:
-		// Without an archive, the earlier one may have run on unseen, so only descent orders the two.
-		return len(earlier.segments) > 0 || s.Supersedes(earlier.ID)
-	case !slices.Contains(s.Replaced, earlier.ID):
-		return false
-	}
-
-	// The list has the ancestors of each replaced timeline too. It decides only if the timelines between the two have left the store.
-	isBetween := func(other span) bool { return s.Supersedes(other.ID) && other.Supersedes(earlier.ID) }
-	mayBeCopy := !isSameName && (slices.Contains(s.Ancestors, earlier.ID) || !beganAfterEnd)
-	return !mayBeCopy && !slices.ContainsFunc(known, isBetween)
-}
-
-// hasPutsAfter reports whether clients have written after a revision. Deletions do not show that, because leases expire by themselves.
-func (s span) hasPutsAfter(revision int64) bool {
-	return slices.ContainsFunc(s.segments, func(n backupformat.SegmentName) bool { return n.After >= revision && n.Puts > 0 })
-}
-
 func describeSuccessors(own span, spans []span, exclude []string) (successors []backupformat.Successor) {
 	for _, s := range spans {
 		if !slices.Contains(exclude, s.ID.String()) {
@@ -206,26 +150,4 @@ func describeSuccessors(own span, spans []span, exclude []string) (successors []
 		return cmp.Or(b.LastSeen.Compare(a.LastSeen), b.Began.Compare(a.Began))
 	})
 	return successors
-}
-
-// forkRevisionOf returns the last revision of an earlier timeline that s has, or zero.
-func (s span) forkRevisionOf(earlier etcd.ClusterID, known []span) int64 {
-	for range known { // Records are untrusted, and may form a cycle.
-		var parent etcd.ClusterID
-		if len(s.Ancestors) > 0 {
-			parent = s.Ancestors[0]
-		} else if s.IsMove() {
-			parent = s.Ended()
-		}
-		if parent == earlier {
-			return s.ForkRevision
-		}
-
-		i := slices.IndexFunc(known, func(other span) bool { return other.ID == parent })
-		if i < 0 {
-			break
-		}
-		s = known[i]
-	}
-	return 0
 }

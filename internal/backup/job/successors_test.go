@@ -43,10 +43,16 @@ func TestSuccessors(t *testing.T) {
 		"a failover without a backup":   {func(a site) { a.bootstrapAt(2, 2, own).archive(3, 0) }, ids{2}},
 		"two failovers":                 {func(a site) { a.bootstrapAt(2, 2, own).run(3).bootstrapAt(4, 3, own).run(5) }, ids{3, 2}},
 		"an empty start under its name": {func(a site) { a.startSite(own, 2).run(3) }, ids{2}},
-		"a copy under its name":         {func(a site) { a.bootstrapAt(2, 2, own).run(3); a.run(4) }, nil},
+		"a copy under its name":         {func(a site) { a.bootstrapAt(2, 2, own).run(3); a.archive(4, 1) }, nil},
+		"a copy under its idle name": {func(a site) {
+			a.bootstrapAt(2, 2, own).run(3)
+			a.archiveAt(atHour(2).Add(-30*time.Second), a.revision(), 0)
+			a.archiveAt(atHour(2).Add(30*time.Second), a.revision(), 0)
+		}, nil},
+		"a failover, and a return without clients": {func(a site) { a.bootstrapAt(2, 2, own).run(3); a.run(4) }, ids{2}},
 		"a refreshed copy under its name": {func(a site) {
 			a.bootstrapAt(2, 2, own).run(3).restoreAt(4, 3, a).run(5)
-			a.run(6)
+			a.archive(6, 1)
 		}, nil},
 		"a restore, which it outlives": {func(a site) { a.restoreAt(2, 2, a).run(3); a.run(4) }, ids{2}},
 		"a copy":                       {func(a site) { a.bootstrapAt(2, 2, staging).run(3) }, nil},
@@ -90,11 +96,11 @@ func TestSuccessors(t *testing.T) {
 	}
 }
 
-// TestSuccessorsOfReturnedSite covers an old site that has archived again before it asks.
+// TestSuccessorsOfReturnedSite covers an old site that has taken a write again before it asks.
 func TestSuccessorsOfReturnedSite(t *testing.T) {
 	a := newHistory(t).startSite("prod/demo/", 1).run(1)
 	b := a.bootstrapAt(2, 2, a.dir).run(3)
-	a.run(5)
+	a.archive(5, 1)
 
 	want := []backupformat.Successor{
 		{Timeline: 2, Namespace: "prod", Cluster: "demo", Began: atHour(2), LastSeen: atHour(3).Add(30 * time.Minute), ForkRevision: a.revision()},

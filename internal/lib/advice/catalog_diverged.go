@@ -11,8 +11,9 @@ var (
 	RestoreOtherHistory = define("RestoreOtherHistory", "To get the history of that backup instead, restore it by its name",
 		plugin("restore {cluster} --backup {backup}"), deletes("all writes that the backup lacks"))
 
-	BootstrapArchivedHistory = define("BootstrapArchivedHistory", "To start with the archive's history, without the writes since the revert, set {fields}",
-		patchCluster(`spec.bootstrap.restore.at="{time}"`), givesUp)
-	BootstrapOtherHistory = define("BootstrapOtherHistory", "To start with the backup's history, without the writes that only the archive has, set {fields}",
-		patchCluster(`spec.bootstrap.restore.storedName="{backup}"`, `spec.bootstrap.ifNoBackup=null`), givesUp) // StartEmpty excludes storedName.
+	BootstrapArchivedHistory = define("BootstrapArchivedHistory", "To start with the archive's history, set {fields}",
+		patchCluster(`spec.bootstrap.restore.at="{time}"`), deletes("the writes since the revert. They stay in the store"))
+	BootstrapOtherHistory = define("BootstrapOtherHistory", "To start with the backup's history, set {fields}",
+		patchCluster(`spec.bootstrap.restore.storedName="{backup}"`, `spec.bootstrap.ifNoBackup=null`), // StartEmpty excludes storedName.
+		deletes("the writes that only the archive has. They stay in the store"))
 )

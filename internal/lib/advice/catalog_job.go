@@ -58,12 +58,6 @@ var (
 	UsePlainSnapshot     = define("UsePlainSnapshot", "Store the output of etcdctl snapshot save as it is, and restore that file. "+
 		"The database of a stopped member needs a name that ends with member/snap/db")
 	CorrectExclude     = define("CorrectExclude", "Remove the newest backup, or its timeline, from spec.bootstrap.restore.exclude")
-	ExcludeFromRestore = define("ExcludeFromRestore",
-		"To give up the excluded data, add the entries to exclude, in spec.bootstrap.restore or a new EtcdRestore", givesUp)
-	ExcludeAtBootstrap = define("ExcludeAtBootstrap", "To give up the excluded data, add the entries to spec.bootstrap.restore.exclude",
-		patchCluster(`spec.bootstrap.restore.exclude=[{exclude...}]`), givesUp)
-	SelectOwnNewest = define("SelectOwnNewest", "To select the cluster's own newest backup, set {fields}", patchCluster(`spec.bootstrap.restore.at=null`,
-		`spec.bootstrap.restore.revision=null`, `spec.bootstrap.restore.clusterName=null`, `spec.bootstrap.restore.clusterNamespace=null`))
 	StartWithoutBackup = define("StartWithoutBackup", "If the cluster is new and shall start empty, set {fields}",
 		patchCluster(`spec.bootstrap.ifNoBackup="StartEmpty"`), givesUp)
 	RestoreByStoredName = define("RestoreByStoredName", "If the backup is still in its store, roll back, and then apply a new EtcdRestore with "+

@@ -113,7 +113,7 @@ func (o *Observer) adviseFailure(ctx context.Context, job *batchv1.Job, failure 
 	if failure == nil {
 		return nil
 	}
-	advisor := backuppod.Advisor{Job: job, Histories: failure.Histories}
+	advisor := backuppod.Advisor{Job: job, Histories: failure.Histories, Choice: failure.Choice}
 	access, stores := backuppod.RequestOf(job).Store, &v1alpha1.EtcdBackupStoreList{}
 	_ = o.Cached.List(ctx, stores, client.InNamespace(job.Namespace), client.UnsafeDisableDeepCopy)
 	for _, s := range stores.Items { // A Job has the settings of its store, but not the name.
@@ -148,7 +148,7 @@ func findLastFailure(job *batchv1.Job, pods []JobPod, deadlineExceeded bool) (la
 		}
 		if wasStopped := deadlineExceeded || pod.DeletionTimestamp != nil; last == nil || pod.Result.Reason != backupformat.Interrupted || !wasStopped {
 			last = &backupformat.Result{Reason: pod.Result.Reason, Message: backuppod.WithStoreURL(job, pod.Result.Message), Advice: pod.Result.Advice}
-			last.Histories = pod.Result.Histories
+			last.Histories, last.Choice = pod.Result.Histories, pod.Result.Choice
 		}
 	}
 	return last

@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/names"
 )
@@ -164,6 +165,8 @@ func SendJob(c *v1alpha1.EtcdCluster, owner Object, from RestoreFrom, volumeIDs 
 	}
 	if !from.IsNamed() {
 		r.Selection, r.Send.AllowEmpty = backuppod.SelectForBootstrap(c), MayStartEmpty(c)
+	} else if storeref.OfRecovery(c) != "" { // The store may have later timelines of the cluster.
+		r.Selection = backuppod.SelectForBootstrap(c)
 	}
 	r.Selection.VerifyArchive = DrillScheduleName(c) != ""
 	job := in.newSendJob(c, c, v1alpha1.KindEtcdCluster, from.Job, r)

@@ -145,7 +145,7 @@ func (j *Job) describeFailure(ctx context.Context, cluster string, r backupforma
 	if r.Histories != nil {
 		r.Histories.OtherHistory = bounds.SanitizeText(r.Histories.OtherHistory)
 	}
-	advisor := backuppod.Advisor{Job: j.Job, StoreName: j.storeName, Histories: r.Histories, ReadSecret: func(name string) *corev1.Secret {
+	advisor := backuppod.Advisor{Job: j.Job, StoreName: j.storeName, Histories: r.Histories, Choice: r.Choice, ReadSecret: func(name string) *corev1.Secret {
 		secret := &corev1.Secret{}
 		_ = j.sess.Get(ctx, client.ObjectKey{Namespace: j.Namespace, Name: name}, secret) // Without the permission, the advice has the usual keys.
 		return secret

@@ -135,7 +135,8 @@ func (js *Jobs) List(ctx context.Context, s Settings, dirs []string, selection b
 		c.Recovery, err = j.client.Select(queryCtx, selection)
 		if r := &c.Recovery; r.Problem != "" {
 			_, cluster, _ := strings.Cut(selection.NewCluster, "/") // selection.Cluster may be another one than the advice changes.
-			r.Problem = j.describeFailure(ctx, cluster, backupformat.Result{Reason: r.Reason, Message: r.Problem, Advice: r.Advice, Histories: r.Histories})
+			failure := backupformat.Result{Reason: r.Reason, Message: r.Problem, Advice: r.Advice, Histories: r.Histories, Choice: r.Choice}
+			r.Problem = j.describeFailure(ctx, cluster, failure)
 		}
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
