@@ -84,7 +84,7 @@ func TestRecoveryBrokenBySpec(t *testing.T) {
 		"no active EtcdBackupSchedule": {StoreName: s.createStore("other", "s3://other").Name},
 		"which does not exist":         {StoreName: "missing"},
 		"which is read-only":           {StoreName: original.Name},
-		"always restores the same":     {StoredName: "a.1", ClusterName: "old"},
+		"always selects the same":      {StoredName: "a.1", ClusterName: "old"},
 	} {
 		s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &source} })
 		s.wantRecoveryHealth(metav1.ConditionFalse, "RecoveryBroken", message)

@@ -70,6 +70,8 @@ type Result struct {
 type Recovery struct {
 	// Backup is the name of the backup that a recovery would take.
 	Backup string `json:"backup,omitempty"`
+	// File is set in place of Backup if the selection names a file.
+	File string `json:"file,omitempty"`
 	// Problem explains why a recovery would stop, or would not take the newest backup of the running cluster.
 	Problem string `json:"problem,omitempty"`
 	// Reason, Advice, Histories and Choice belong to Problem, as those of a Result belong to its Message.

@@ -33,6 +33,8 @@ func (r Reader) CheckRecovery(ctx context.Context, selection backupformat.Select
 		histories.isRunning = newest != nil && newest.Timeline.ID == histories.diverged.Timeline.ID
 		return newRecovery(histories.withAdvice()), nil
 	case err != nil:
+	case s.File != "":
+		return r.checkFile(ctx, s.File)
 	case s.base.problem != nil:
 		err = offerExclude(s.base.problem, "skips it", path.Base(s.base.Name))
 	default:
@@ -52,6 +54,15 @@ func (r Reader) CheckRecovery(ctx context.Context, selection backupformat.Select
 		return newRecovery(err), nil
 	}
 	return backupformat.Recovery{}, err
+}
+
+// checkFile is CheckRecovery for a file, which it only opens.
+func (r Reader) checkFile(ctx context.Context, key string) (backupformat.Recovery, error) {
+	src, _, err := openFile(ctx, r.Store, key)
+	if err != nil {
+		return newRecovery(err), onlyOutage(ctx, err)
+	}
+	return backupformat.Recovery{File: key}, src.Close()
 }
 
 // newRecovery returns a Recovery with this problem, which may be nil.

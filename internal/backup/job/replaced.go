@@ -108,6 +108,9 @@ func (r Reader) explainBypassed(ctx context.Context, s selected, own view, chose
 	ownHasAll, ownHasMore := newest.Supersedes(chosen.ID) && (s.IsNamed() || s.HasMoment() || chosen.isContinuedIn(bypassed)), true
 	if s.File != "" {
 		file, err := r.Store.Stat(ctx, s.File)
+		if outage := onlyOutage(ctx, err); outage != nil {
+			return outage
+		}
 		ownHasAll = err != nil || file.ModTime.Before(newest.lastSeen)
 	} else {
 		ownHasMore = slices.Concat(own.backups, s.found.backups, candidates{s.base}).compareData(newest, chosen) <= 0

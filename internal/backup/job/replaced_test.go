@@ -1,6 +1,7 @@
 package job
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"path"
@@ -197,7 +198,13 @@ func TestFileLeftInManifest(t *testing.T) {
 	s := backupformat.Selection{Namespace: "prod", Cluster: "demo", NewCluster: "prod/demo", File: "seed.db", AllowUnprotected: true}
 	send := func(want ...string) error {
 		t.Helper()
-		_, err := h.selector.reader(h.st, h.ids).Send(t.Context(), s, []Target{&fakeVolume{}})
+		reader := h.selector.reader(h.st, h.ids)
+		listed, err := reader.CheckRecovery(t.Context(), s, nil)
+		if err != nil || !slices.Equal(listed.Advice, want) || (listed.File == s.File) != (want == nil) {
+			t.Fatalf("the check says %+v, want the advice %v: %v", listed, want, err)
+		}
+
+		_, err = reader.Send(t.Context(), s, []Target{&fakeVolume{}})
 		if !slices.Equal(backupformat.AdviceOf(err), want) || (err == nil) != (want == nil) {
 			t.Fatalf("got the advice %v, want %v: %v", backupformat.AdviceOf(err), want, err)
 		}
@@ -211,6 +218,11 @@ func TestFileLeftInManifest(t *testing.T) {
 	must(t, os.Chtimes(strings.TrimPrefix(h.st.URL(s.File), "file://"), atHour(3), atHour(3)))
 	s.Exclude = backupformat.ChoiceOf(send("SelectOwnInstead", "ExcludeFromRestore")).Exclude
 	must(t, send())
+
+	s.File = "missing.db"
+	if listed, err := h.selector.reader(h.st, h.ids).CheckRecovery(t.Context(), s, nil); err != nil || !strings.Contains(listed.Problem, s.File) {
+		t.Errorf("the check of a missing file says %+v: %v", listed, err)
+	}
 }
 
 func TestOldNameAfterMove(t *testing.T) {
@@ -251,6 +263,32 @@ func TestCopyReplacesNothing(t *testing.T) {
 		a.archiveAt(atHour(5).Add(time.Duration(minute-2)*time.Minute), a.revision(), 0)
 	}
 	h.wantQuestion(a.recoveryFrom(a), advice.ExcludeFromRestore)
+}
+
+// TestStoredRecordsOfCopies has the records of copies as they are in existing stores. Each but the first lists timeline 1, the
+// original, as replaced.
+func TestStoredRecordsOfCopies(t *testing.T) {
+	for name, fields := range map[string]string{
+		"new":             `"ancestors":["1"],"request":{"kind":"EtcdCluster"}`,
+		"refreshed":       `"ancestors":["1"],"replaced":["2","1"],"request":{"kind":"EtcdRestore"}`,
+		"refreshed twice": `"ancestors":["1"],"replaced":["3","2","1"],"request":{"kind":"EtcdRestore"}`,
+		"rolled back":     `"ancestors":["2","1"],"replaced":["2","1"],"request":{"kind":"EtcdRestore"}`,
+		"from a survivor": `"ancestors":["3","1"],"recoveries":1,"replaced":["2","1"],"request":{"kind":"EtcdRestore"}`,
+		"copied again":    `"ancestors":["3","1"],"replaced":["2","1"],"request":{"kind":"EtcdCluster"}`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newHistory(t)
+			original, staging := h.startSite("prod/demo/", 1).run(1), site{history: h, dir: "staging/demo/"}
+			must(t, json.Unmarshal([]byte(`{"id":"9","lineage":"1","forkRevision":5,"firstRevision":3153600000000,`+fields+`}`), &staging.record))
+			staging.run(3)
+
+			h.wantSelected(staging.recoveryFrom(staging), staging)
+			h.wantSelected(original.recoveryFrom(original), original)
+			if got := original.successors(h.st, time.Time{}); got != nil {
+				t.Errorf("the original has the successors %v", got)
+			}
+		})
+	}
 }
 
 // TestCheckKeepsRunningTimeline verifies that the check after a backup never offers to exclude the timeline of that backup.

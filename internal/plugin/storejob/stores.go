@@ -135,10 +135,9 @@ func (inv *Inventory) chooseStore(source, name string, candidates []v1alpha1.Etc
 	return nil, exit.UsageErrorf("%s names no EtcdBackupStore. %s", cmp.Or(source, "the command"), adviseStore(candidates, "", ""))
 }
 
-// BootstrapReads reports whether the bootstrap of a source's cluster selects one of the backups in a store.
+// BootstrapReads reports whether the bootstrap of a source's cluster selects a backup or a file in a store.
 func (inv *Inventory) BootstrapReads(source string, store *v1alpha1.EtcdBackupStore) bool {
-	c := inv.Cluster(source)
-	return storeref.OfBootstrap(c) == store.Name && c.Spec.Bootstrap.Restore.File == ""
+	return storeref.OfBootstrap(inv.Cluster(source)) == store.Name
 }
 
 // Directories returns the directories of a store that concern a source, that of its bootstrap first. An empty source stands

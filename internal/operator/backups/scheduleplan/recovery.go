@@ -12,7 +12,7 @@ type Recovery struct {
 	// Store is the name of the EtcdBackupStore that the bootstrap reads.
 	Store                string
 	StoreFound, ReadOnly bool
-	// NamesOneBackup is true if the bootstrap always restores the same backup or file. NamesOtherData is true if it sets any
+	// NamesOneBackup is true if the bootstrap always selects the same backup or file. NamesOtherData is true if it sets any
 	// field that points away from the cluster's own newest backup.
 	NamesOneBackup, NamesOtherData bool
 	// Scheduled is true if an active schedule of the cluster writes to the store.
@@ -35,7 +35,7 @@ func (h Health) WithRecovery(r Recovery, cluster Cluster) Health {
 	case !cluster.Formed, r.NamesOneBackup && h.LastVerifiedName == "":
 		return h
 	case r.NamesOneBackup:
-		cause = message.New("It always restores the same storedName or file", useOwnStore)
+		cause = message.New("It always selects the same storedName or file", useOwnStore)
 	case !r.StoreFound:
 		cause = message.Newf("It reads EtcdBackupStore %q, which does not exist", r.Store).Advise(useOwnStore, advice.CreateStore.With("store", r.Store))
 	case r.ReadOnly:

@@ -187,6 +187,7 @@ func TestListShowsRecovery(t *testing.T) {
 		want     string
 	}{
 		{output.Text, backupformat.Recovery{Backup: entries[0].Name}, "A recovery of demo would take nightly-202611280300."},
+		{output.Text, backupformat.Recovery{File: "seed.db"}, `A recovery of demo would take the file "seed.db".`},
 		{output.Text, backupformat.Recovery{Problem: "2 timelines\x1bcompete"}, "would stop: 2 timelines compete."},
 		{output.YAML, backupformat.Recovery{Backup: entries[0].Name}, "0300.u2 recovery: true"},
 		{output.Text, backupformat.Recovery{Backup: entries[0].Name, Fork: &backupformat.ForkPeriod{

@@ -66,6 +66,8 @@ func (l listing) print(sess *session.Session, format output.Format, now time.Tim
 	switch r := l.Recovery; {
 	case r.Problem != "":
 		fmt.Fprintf(sess.ErrOut, "%s would stop: %s.\n", l.selector, strings.TrimSuffix(r.Problem, "."))
+	case r.File != "":
+		fmt.Fprintf(sess.ErrOut, "%s would take the file %q.\n", l.selector, r.File)
 	case r.Point != nil:
 		fmt.Fprintf(sess.ErrOut, "%s would take %s, and the archive up to %s (%s ago, revision %d).\n", l.selector, backupformat.OwnerName(r.Backup),
 			backupformat.FormatMoment(r.Point.Time), duration.HumanDuration(max(0, now.Sub(r.Point.Time))), r.Point.Revision)
