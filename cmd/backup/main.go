@@ -101,6 +101,8 @@ func (o *operation) run(ctx context.Context) error {
 		return o.save(ctx, st)
 	case o.Query != nil:
 		return o.query(ctx, st)
+	case o.Witness != nil:
+		return o.witness(ctx, st)
 	case o.Find != nil:
 		return o.find(ctx, st)
 	case o.Delete != nil:

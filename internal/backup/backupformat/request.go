@@ -40,6 +40,7 @@ type Request struct {
 	Delete  *Delete  `json:"delete,omitempty"`
 	Check   *Check   `json:"check,omitempty"`
 	Probe   *Probe   `json:"probe,omitempty"`
+	Witness *Witness `json:"witness,omitempty"`
 	Query   *Query   `json:"query,omitempty"`
 	Relay   *Relay   `json:"relay,omitempty"`
 }
@@ -196,6 +197,7 @@ func (r Request) Operation() (name string) {
 	for operation, isSet := range map[string]bool{
 		"save": r.Save != nil, "archive": r.Archive != nil, "read": r.Read != nil, "send": r.Send != nil, "find": r.Find != nil,
 		"delete": r.Delete != nil, "check": r.Check != nil, "probe": r.Probe != nil, "query": r.Query != nil, "relay": r.Relay != nil,
+		"witness": r.Witness != nil,
 	} {
 		if isSet && name != "" {
 			return ""
@@ -232,6 +234,8 @@ func DecodeRequest(text string) (r Request, _ error) {
 		return r, fmt.Errorf("the selected cluster %q has no namespace", s.Cluster)
 	case s.AllowUnprotected && !s.IsNamed():
 		return r, errors.New("allowUnprotected needs a name or a file")
+	case r.Witness != nil && (r.Witness.Timeline == 0 || r.Cluster.Namespace == "" || r.Cluster.Name == ""):
+		return r, errors.New("witness needs a timeline and a cluster")
 	case r.Timeline.ID != 0:
 		return r, r.Timeline.Validate()
 	}

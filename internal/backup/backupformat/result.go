@@ -43,6 +43,8 @@ type Result struct {
 	Lineages []Lineage `json:"lineages,omitempty"`
 	// Recovery is set if Check was given a selection.
 	Recovery *Recovery `json:"recovery,omitempty"`
+	// Testimony is the result of Witness.
+	Testimony *Testimony `json:"testimony,omitempty"`
 	// Unreadable counts the backups of the cluster that Check found, and for which the store has no identity.
 	Unreadable int `json:"unreadable,omitempty"`
 	// PeakBytes is the peak resident set size of the Job's process, including the pages of its binary.

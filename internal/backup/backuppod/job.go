@@ -167,7 +167,11 @@ func (p *podBuilder) mountStore(store v1alpha1.EtcdBackupStoreSpec, r *backupfor
 // are optional, because no operation needs every key. cmd/backup fails if it lacks one that it needs.
 func (p *podBuilder) mountKeys(store v1alpha1.EtcdBackupStoreSpec, r *backupformat.Request) {
 	if e := store.Encryption; e != nil {
-		r.Paths.Age = p.mountSecret("age", e.SecretName, new(true), backupformat.KeyRecipients, backupformat.KeyIdentities)
+		keys := []string{backupformat.KeyRecipients}
+		if r.Witness == nil { // It decrypts nothing.
+			keys = append(keys, backupformat.KeyIdentities)
+		}
+		r.Paths.Age = p.mountSecret("age", e.SecretName, new(true), keys...)
 		r.Store.OfflineIdentities = e.OfflineIdentities
 	}
 	if s := store.Signing; s != nil {

@@ -1,4 +1,4 @@
-// Package job implements the operations of backup Jobs: save, read, send, delete and check. Each
+// Package job implements the operations of backup Jobs: save, read, send, delete, check and witness. Each
 // operation can be retried after it was killed at any point, because a backup exists only if its manifest does, and
 // the manifest is written last and deleted first.
 //
