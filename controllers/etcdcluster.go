@@ -134,7 +134,7 @@ func (r *EtcdClusterReconciler) performAction(ctx context.Context, cluster *v1al
 		Cluster: cluster, Agents: observed.Agents, Pods: observed.Pods, PVCs: observed.PVCs, RestartRecord: observed.RestartRecord,
 		DesiredObjects: observed.DesiredObjects, NextStatefulSet: observed.NextStatefulSet, PKI: observed.PKI, Etcd: observed.Etcd,
 		RestoreFrom: observed.RestoreFrom, Restore: observed.Restore, VolumeSize: observed.VolumeSize, OperatorSecret: observed.Secrets[pki.OperatorTLS],
-		NewImageStatefulSet: observed.NewImageStatefulSet,
+		NewImageStatefulSet: observed.NewImageStatefulSet, WitnessJob: observed.WitnessJob, NextWitness: observed.NextWitness,
 	}
 	err := r.Actor.Do(ctx, scope, d.Action)
 	r.clusters.of(cluster).lastWritten.store(cluster)

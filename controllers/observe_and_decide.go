@@ -41,6 +41,9 @@ func (r *EtcdClusterReconciler) observeAndPlan(ctx context.Context, observer *ob
 	observed.Observation.OutageIsNew = kept.outage.isNew(observed, observer.Now())
 	kept.history = kept.history.With(&observed.Observation)
 	observed.Observation.Record.Rewind = kept.history.Rewind
+	if err := observer.ObserveStoreCheck(ctx, cluster, observed); err != nil {
+		return nil, fmt.Errorf("observe: %w", err)
+	}
 	return &clusterPlan{cluster, observed, r.planWithinLimit(cluster, observed)}, nil
 }
 

@@ -90,6 +90,7 @@ func (r *EtcdClusterReconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Owns(&policyv1.PodDisruptionBudget{}).
 		Owns(&networkingv1.NetworkPolicy{}).
 		Watches(&corev1.Pod{}, enqueueCluster).
+		Watches(&corev1.Pod{}, enqueueByLabel(resource.LabelWitnessFor)).
 		Watches(&corev1.PersistentVolumeClaim{}, enqueueCluster).
 		Watches(&discoveryv1.EndpointSlice{}, enqueueCluster).
 		Watches(&batchv1.Job{}, enqueueCluster).

@@ -76,6 +76,8 @@ const (
 	MovedAway Reason = "MovedAway"
 	// MoveFenced: a restore or a recovery does not begin, because a move has stopped the cluster's writes, and both of its sides would accept them.
 	MoveFenced Reason = "MoveFenced"
+	// AskingStore: after a cold start, a Job asks the store whether it has newer data than the members.
+	AskingStore Reason = "AskingStore"
 	// VerifyingBackup: a Job verifies the backup before the cluster is stopped to restore it. The cluster keeps
 	// serving.
 	VerifyingBackup Reason = "VerifyingBackup"

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	quantity "k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/types"
@@ -65,6 +66,9 @@ type Scope struct {
 	NewImageStatefulSet *appsv1.StatefulSet
 	// RestartRecord is status.record.restart with the observed requests added, or nil.
 	RestartRecord *v1alpha1.RestartRecord
+	// WitnessJob is the Job that asks the store at a cold start, and NextWitness the one that would replace it. Each may be nil.
+	WitnessJob  *batchv1.Job
+	NextWitness *resource.WitnessRequest
 	// VolumeSize is the size for a new member's volume.
 	VolumeSize quantity.Quantity
 	PKI        pki.Plan

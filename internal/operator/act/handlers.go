@@ -96,6 +96,10 @@ var handlers = []actionHandler{
 	handler((*Actor).recreatePods),
 	handler((*Actor).forceDeletePod),
 
+	// action/store_check.go
+	handler((*Actor).askStore),
+	handler((*Actor).deleteWitnessJob),
+
 	// action/survivor.go
 	handler((*Actor).createRestore),
 	handler((*Actor).haltEtcd),

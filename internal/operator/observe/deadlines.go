@@ -10,7 +10,7 @@ import (
 // NextDeadline returns when time alone next changes the observation of a steady cluster, or zero for never. That
 // includes the time at which its Secrets must be read again.
 func (o *Observer) NextDeadline(c *v1alpha1.EtcdCluster, res *Result) time.Time {
-	next := earliest(res.NextCheck, res.NextPVCExpiry, res.Backups.OverdueAt, o.Secrets.nextExpiry(SecretsOf(c)))
+	next := earliest(res.NextCheck, res.NextPVCExpiry, res.nextWitnessAt, res.Backups.OverdueAt, o.Secrets.nextExpiry(SecretsOf(c)))
 	if spec := c.Spec.Maintenance.Defragmentation; spec.Policy != v1alpha1.DefragmentWhenFull && !res.Desired.Defragmentation.AllowedNow {
 		if slots, err := timetable.Parse(spec.Schedule, spec.TimeZone); err == nil {
 			next = earliest(next, slots.Next(o.Now()))

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	quantity "k8s.io/apimachinery/pkg/api/resource"
@@ -16,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
@@ -117,6 +119,14 @@ type Result struct {
 	Backups scheduleplan.Health
 	// OldNames is the state of what the cluster has replaced in a move. The caller gets it from CheckOldNames.
 	OldNames OldNames
+	// WitnessJob is the Job that asks the store at a cold start, and NextWitness the one that would replace it. Each may be nil.
+	// The caller gets them from ObserveStoreCheck.
+	WitnessJob  *batchv1.Job
+	NextWitness *resource.WitnessRequest
+	// nextWitnessAt is when a failed WitnessJob is retried, or zero.
+	nextWitnessAt time.Time
+	// ownStore is the store that a cold start asks. It is zero unless Desired.HasStore is true.
+	ownStore storeref.Use
 	// archived is true if a schedule that is not suspended archives the cluster.
 	archived bool
 	// observeStatefulSet is the StatefulSet with the cluster's name, regardless of its owner, or nil.
@@ -154,7 +164,7 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 	// Each step stores its findings in res, and may use those of earlier steps.
 	for _, step := range []func(context.Context, *v1alpha1.EtcdCluster, *Result) error{
 		o.observeArchiving, o.observeStatefulSet, o.observeMembers, o.observeCertificates, o.observeAgents, o.observeClientRouting, o.observePVCs,
-		o.observeObjects, o.observeIssuerCertificate, o.observeRestores, o.observeUnlabelledEpochs, o.observeBootstrapSource,
+		o.observeObjects, o.observeIssuerCertificate, o.observeRestores, o.observeUnlabelledEpochs, o.observeBootstrapSource, o.observeOwnStore,
 	} {
 		if err := step(ctx, cluster, res); err != nil {
 			return nil, err

@@ -91,7 +91,9 @@ func TestImports(t *testing.T) {
 		"github.com/quorate/quorate/internal/lib/etcdsettings",
 		"github.com/quorate/quorate/internal/lib/timeline",
 	}
-	packages := []string{"action", "list", "state", "decision", "objects", "certificates", "membership", "rollout", "maintenance", "lifecycle", "recovery"}
+	packages := []string{
+		"action", "list", "state", "decision", "objects", "certificates", "membership", "rollout", "maintenance", "lifecycle", "recovery", "coldstart",
+	}
 	for _, name := range packages {
 		allowed = append(allowed, "github.com/quorate/quorate/internal/operator/plan/"+name)
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/internal/operator/plan/certificates"
+	"github.com/quorate/quorate/internal/operator/plan/coldstart"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/lifecycle"
 	"github.com/quorate/quorate/internal/operator/plan/maintenance"
@@ -43,6 +44,8 @@ var preconditionRules = []rule{
 	{"recordChosenPatch", rollout.RecordChosenPatch},
 	// Accept, refuse or end a request to defragment or to move leadership. This only writes the status.
 	{"trackRequest", maintenance.TrackRequest},
+	// Run the Job that asks the store at a cold start. A paused cluster restarts too. This rule never waits.
+	{"askStore", coldstart.AskStore},
 	// Stop here while spec.paused is true.
 	{"stopIfPaused", objects.StopIfPaused},
 	// Compact the history before it fills the database. Clients keep writing while any later rule is blocked.

@@ -42,6 +42,17 @@ func ClassifyRejection(failure state.Failure) (reason.Reason, advice.Advice) {
 	}
 }
 
+// DescribeRejectedQuestion returns the value of StoreCheck.Problem if the Job that asks the store cannot be created, and otherwise nil.
+func DescribeRejectedQuestion(o *state.Observation) *state.Problem {
+	failure := o.RejectedActions[action.Describe(action.AskStore{}).Name]
+	if !o.StoreCheck.IsDue || !failure.Failed() {
+		return nil
+	}
+
+	reasonCode, fix := ClassifyRejection(failure)
+	return &state.Problem{Reason: reasonCode, Message: "The Job that asks the store cannot be created: " + failure.Message, Advice: []advice.Advice{fix}}
+}
+
 // alternativeAdvice returns another way to resolve the rejection, if there is one.
 func alternativeAdvice(c *state.Cluster, rejected action.Action) advice.Advice {
 	switch rejected.(type) {

@@ -24,6 +24,7 @@ type Story struct {
 	keys           keyspace
 	restore        restoreOverlay
 	move           moveOverlay
+	store          storeOverlay
 	rotation       state.Rotation
 	history        state.History
 	requestCount   int
@@ -113,6 +114,7 @@ func (s *Story) Do(a action.Action, recipients ...string) {
 	s.applyToKeys(a)
 	s.applyToRequests(a)
 	s.applyToImage(a)
+	s.applyToStore(a)
 	if s.isModeled(a) {
 		before, o := s.model.nodes, s.model.newOperation(a, true)
 		if recipients != nil {

@@ -68,6 +68,7 @@ func (s *Story) Observe() state.Observation {
 	s.overlayMove(&o)
 	o.Record.OutvotedMembers = overlay.Record.OutvotedMembers
 	overlay.Record.OutvotedMembers = o.OutvotedMembers() // Each reconcile stores this in the status.
+	s.overlayStore(&o)
 	return o
 }
 

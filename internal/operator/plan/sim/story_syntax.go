@@ -19,6 +19,7 @@ import (
 //
 //	member demo-0 key=value ...              see podKeywords and volumeKeywords
 //	cluster key=value ...                    see clusterKeywords; likewise etcd, certificates, rotation, origin, restore, auth, request, image, move
+//	store revision=120 successor=b2 ...      see storeKeywords
 //	object StatefulSet/demo Drifted "image"
 //	validation Failed "heartbeat must be positive" | Unschedulable:"no node"
 //	refused ExpandVolumes "exceeded quota"   the API server permanently rejects an action
@@ -35,6 +36,7 @@ func (s *Story) ApplyLine(line string) error {
 	if subjectKeywords, ok := map[string]func() keywords{
 		"cluster": s.clusterKeywords, "etcd": s.etcdKeywords, "certificates": s.certificateKeywords, "image": s.imageKeywords, "move": s.moveKeywords,
 		"rotation": s.rotationKeywords, "origin": s.originKeywords, "restore": s.restoreKeywords, "auth": s.authKeywords, "request": s.requestKeywords,
+		"store": s.storeKeywords,
 	}[subject]; ok {
 		return subjectKeywords().applyArgs(args)
 	}

@@ -28,4 +28,8 @@ type StoreCheck struct {
 	Answer *StoreAnswer
 	// Problem explains why there is no answer. It is nil while the first attempt runs.
 	Problem *Problem
+	// HasJob is true if a Job exists, for this question or another, and is not being deleted.
+	HasJob bool
+	// IsDue is true if the question needs a new Job now: it has none, or it is time to retry one that has failed.
+	IsDue bool
 }
