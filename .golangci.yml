@@ -127,8 +127,11 @@ linters:
         plan-lifecycle:
           files: ["**/internal/operator/plan/{action,list,state,decision,objects,certificates,membership,rollout,maintenance}/*.go"]
           deny: [{pkg: github.com/quorate/quorate/internal/operator/plan/lifecycle, desc: "imports point down"}]
-        plan-recovery:
+        plan-coldstart:
           files: ["**/internal/operator/plan/{action,list,state,decision,objects,certificates,membership,rollout,maintenance,lifecycle}/*.go"]
+          deny: [{pkg: github.com/quorate/quorate/internal/operator/plan/coldstart, desc: "imports point down"}]
+        plan-recovery:
+          files: ["**/internal/operator/plan/{action,list,state,decision,objects,certificates,membership,rollout,maintenance,lifecycle,coldstart}/*.go"]
           deny: [{pkg: github.com/quorate/quorate/internal/operator/plan/recovery, desc: "imports point down"}]
         reason:
           files: ["**/api/reason/*.go", "!$test"]

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -197,6 +198,9 @@ func requeueAfter(d decision.Decision, observed *observe.Result, now time.Time) 
 			delay = memberPollInterval(observed, now)
 		}
 	}
+	if slices.ContainsFunc(observed.Observation.Members, state.Member.AwaitsCheck) {
+		delay = min(delay, memberPollInterval(observed, now)) // Clients wait for the check, also in a paused cluster.
+	}
 	if observed.Restore != nil {
 		delay = min(delay, blockedPollInterval) // A restore may wait for an object that is not watched for this cluster.
 	}
@@ -228,8 +232,18 @@ func memberPollInterval(observed *observe.Result, now time.Time) time.Duration {
 		case m.ClientState == state.ClientsLeaving, isStarting && c.MovePhase() != "":
 			return shortest
 		case isStarting && pod != nil:
-			interval = min(interval, max(shortest, now.Sub(pod.CreationTimestamp.Time)/pollsPerAge))
+			interval = min(interval, max(shortest, now.Sub(lastStart(pod))/pollsPerAge))
 		}
 	}
 	return interval
+}
+
+// lastStart returns when a pod was created, or when a container was last restarted in it, as after a power cut.
+func lastStart(pod *corev1.Pod) time.Time {
+	for _, container := range pod.Status.ContainerStatuses {
+		if running := container.State.Running; running != nil && container.RestartCount > 0 {
+			return running.StartedAt.Time
+		}
+	}
+	return pod.CreationTimestamp.Time
 }

@@ -40,7 +40,7 @@ func (r *EtcdClusterReconciler) observeAndPlan(ctx context.Context, observer *ob
 	kept.outage.record(observed, observer.Now())
 	observed.Observation.OutageIsNew = kept.outage.isNew(observed, observer.Now())
 	kept.history = kept.history.With(&observed.Observation)
-	observed.Observation.Record.Rewind = kept.history.Rewind
+	kept.history.AddTo(&observed.Observation)
 	if err := observer.ObserveStoreCheck(ctx, cluster, observed); err != nil {
 		return nil, fmt.Errorf("observe: %w", err)
 	}

@@ -97,9 +97,15 @@ const (
 	RetryingBootstrap Reason = "RetryingBootstrap"
 	// VolumeMismatch: volumes of different clusters are attached to this one, or may be. Quorate changes nothing.
 	VolumeMismatch Reason = "VolumeMismatch"
-	// VolumesCopied: the volumes are copies of another cluster's volumes, for example in a namespace that was restored
-	// under another name. The members do not start, because they would join that cluster.
+	// VolumesCopied: the volumes are copies. Copies of the cluster's own volumes start a new timeline, unless there is newer data.
+	// On copies of another cluster's volumes, as in a namespace that was restored under another name, the members do not start:
+	// they would join that cluster.
 	VolumesCopied Reason = "VolumesCopied"
+	// CheckingColdStart: all members have started again. They serve no client until Quorate has checked that their data is the newest.
+	CheckingColdStart Reason = "CheckingColdStart"
+	// Superseded: a later timeline has taken the place of the one on the volumes, after a failover, a move or a restore.
+	// The cluster serves no client, unless it was already serving when Quorate found that.
+	Superseded Reason = "Superseded"
 	// MarkingVolumes: the PVCs are being annotated with the cluster's ID, before clients are served. Or their owner is
 	// changed, as spec.storage.whenDeleted asks.
 	MarkingVolumes Reason = "MarkingVolumes"
@@ -198,8 +204,8 @@ const (
 	//
 	// For a Job: the members have different data.
 	KeysDiffer Reason = "KeysDiffer"
-	// WentBackInTime: the cluster continued from older data than it had, probably because volumes were reverted to older
-	// copies. It still serves, and uses revisions a second time.
+	// WentBackInTime: the cluster has older data than it had, probably because volumes were reverted to older
+	// copies. It serves no client, unless it was already serving when Quorate found that. It then uses revisions a second time.
 	WentBackInTime Reason = "WentBackInTime"
 	// MemberDiverged: one member reports committed writes that the others have overwritten. Either the cluster went back
 	// in time while the operator was not watching, or the report is false.

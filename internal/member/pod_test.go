@@ -140,6 +140,7 @@ func newPod(t *testing.T, cas clusterCAs, name string, change ...func(*server.Co
 		Name: etcd.MemberName(name), Namespace: "test", Cluster: "demo", PeersService: "demo-peers",
 		Dir: t.TempDir(), TLSDir: cas.writeSecret(t, p.host), Listen: listen,
 		PeerURL: "https://" + p.host + ":2380", ClientURL: "https://" + p.host + ":2379",
+		ColdStart: server.ColdStartConfig{OrdinaryWait: time.Nanosecond}, // No operator checks a cold start.
 	}
 	for _, f := range change {
 		f(&p.config)

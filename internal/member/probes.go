@@ -37,7 +37,8 @@ func (m *Member) probeHandler() http.Handler {
 			writeProbeResponse(w, http.StatusInternalServerError, "the member's lifecycle hangs")
 		}
 	})
-	mux.Handle("GET /readyz", readinessHandler(func() string { return m.View().NotReadyMessage() }))
+	mux.Handle("GET "+server.ReadinessPath, readinessHandler(
+		func() string { return m.View().NotReadyMessage() }, func() int { return m.View().NotReadyStatus() }))
 	mux.HandleFunc("GET "+server.ShortagePath, func(w http.ResponseWriter, _ *http.Request) {
 		status, text := http.StatusOK, "ok"
 		if s := m.View().Server; s != nil {
@@ -61,7 +62,7 @@ func (m *Member) probeHandler() http.Handler {
 // readinessHandler reports whether the member should get clients. With ?wait, a member that was never ready delays its
 // response until it is, because the kubelet would retry only a second later. A member that becomes unready responds
 // immediately.
-func readinessHandler(notReadyMessage func() string) http.Handler {
+func readinessHandler(notReadyMessage func() string, notReadyStatus func() int) http.Handler {
 	var wasReady atomic.Bool
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		message := notReadyMessage()
@@ -76,7 +77,7 @@ func readinessHandler(notReadyMessage func() string) http.Handler {
 			}
 		}
 		if message != "" {
-			writeProbeResponse(w, http.StatusServiceUnavailable, message)
+			writeProbeResponse(w, notReadyStatus(), message)
 			return
 		}
 		wasReady.Store(true)

@@ -78,7 +78,7 @@ func TestReadinessWaitsOnlyForTheFirstTime(t *testing.T) {
 				return "not now"
 			}
 			return ""
-		})
+		}, unavailable)
 		for _, c := range []struct {
 			path                      string
 			requestAt, wantResponseAt time.Duration
@@ -107,7 +107,8 @@ func TestReadinessStopsWaitingOnDisconnect(t *testing.T) {
 		canceledCtx, cancel := context.WithCancel(t.Context())
 		cancel()
 		startTime, response := time.Now(), httptest.NewRecorder()
-		readinessHandler(func() string { return "not now" }).ServeHTTP(response, httptest.NewRequestWithContext(canceledCtx, http.MethodGet, "/readyz?wait", nil))
+		readinessHandler(func() string { return "not now" }, unavailable).
+			ServeHTTP(response, httptest.NewRequestWithContext(canceledCtx, http.MethodGet, "/readyz?wait", nil))
 		if elapsed := time.Since(startTime); elapsed > 0 || response.Code != http.StatusServiceUnavailable {
 			t.Errorf("%d after %v", response.Code, elapsed)
 		}
@@ -185,3 +186,5 @@ func TestLogIsJSON(t *testing.T) {
 		}
 	}
 }
+
+func unavailable() int { return http.StatusServiceUnavailable }

@@ -79,7 +79,8 @@ var stateByAction = map[boot.Action]memberapi.State{
 // ApplyDecision carries out a boot decision.
 func (m *Member) ApplyDecision(decision boot.Decision) error {
 	if decision.Action == boot.StartExisting {
-		return m.startEtcd()
+		record := m.View().Record
+		return m.startEtcd(record.HadData && record.Authorization.Formed)
 	}
 	m.SetState(stateByAction[decision.Action], decision.Reason, decision.Message, decision.Advice)
 	switch {
@@ -108,7 +109,8 @@ func (m *Member) retryBoot() error {
 }
 
 // startEtcd runs etcd on the existing data. An error exits the process, and the next process counts it as a crash.
-func (m *Member) startEtcd() error {
+// isGated is false if the data is new, or was checked since this process started.
+func (m *Member) startEtcd(isGated bool) error {
 	m.SetState(memberapi.StateStarting, "", "etcd is starting and has not joined its cluster yet.", "")
 	if record := m.View().Record; !record.HadData { // must be durable before etcd can vote or acknowledge entries
 		record.HadData = true
@@ -127,6 +129,8 @@ func (m *Member) startEtcd() error {
 	// The last attempt at a log that crashes etcd saves all earlier entries, so that a restore of the database loses none.
 	config.CommitEachEntry = m.Crashes.ApplyCrashes() >= volume.MaxCrashes-1
 	config.Gate, config.Fence = authorization.Gate, authorization.Timeline.Fence()
+	config.ColdStart.IsGated = isGated
+	config.ColdStart.Provenance = func() memberapi.Provenance { return m.View().Provenance }
 	collectNormally := collectRarely()
 	s, err := server.Start(config, m.EtcdLog)
 	if collectNormally(); err != nil {
@@ -176,7 +180,7 @@ func (m *Member) becomeSurvivor() error {
 	m.ResetCrashes()
 	m.Log.Info("the member is a cluster of its own", zap.String("grant", record.Survived),
 		zap.Any("timeline", authorization.Timeline), zap.Duration("took", time.Since(startTime)))
-	return m.startEtcd()
+	return m.startEtcd(false)
 }
 
 // removeOldDataWhenServing deletes the data from which a survivor was forked, once etcd serves the new data.

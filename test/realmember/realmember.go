@@ -99,6 +99,7 @@ func prepare(dir string, size int, shared server.Config, chooseNetwork func() in
 			Name: etcd.MemberName(name), Namespace: "prod", Cluster: "demo", PeersService: "demo-peers", Dir: filepath.Join(dir, name), TLSDir: dir,
 			Listen: listen, PeerURL: "https://" + listen.Address(listen.Peer), ClientURL: "https://" + listen.Address(listen.Client),
 			Options: shared.Options, Plaintext: shared.Plaintext,
+			ColdStart: server.ColdStartConfig{OrdinaryWait: time.Nanosecond}, // No operator checks a cold start.
 		}
 		c.Members, c.Hosts, c.Endpoints = append(c.Members, &Member{config: config}), append(c.Hosts, listen.Host), append(c.Endpoints, config.ClientURL)
 	}

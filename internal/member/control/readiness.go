@@ -2,9 +2,23 @@ package control
 
 import (
 	"fmt"
+	"net/http"
 
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/member/server"
 )
+
+// NotReadyStatus returns the HTTP status of a member that is not ready. It tells its peers whether they may serve.
+func (v View) NotReadyStatus() int {
+	switch {
+	case v.Provenance.ConcernsCluster():
+		return server.StatusHasFinding
+	case v.Server != nil && v.Server.AwaitsCheck():
+		return server.StatusAwaitsCheck
+	default:
+		return http.StatusServiceUnavailable
+	}
+}
 
 // NotReadyMessage explains why this member should get no clients. It returns "" if the member is ready.
 func (v View) NotReadyMessage() string {

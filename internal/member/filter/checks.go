@@ -17,6 +17,7 @@ var checks = []check{
 	{"credentials", (*Filter).checkCredentials},
 	{"request-rate", (*Filter).limitRequestRate},
 	{memoryCheck, (*Filter).checkMemory},
+	{"cold-start", (*Filter).awaitColdStart},
 
 	// What one request may cost. Only from here on is its message complete.
 	{sizeCheck, (*Filter).decode},

@@ -25,6 +25,8 @@ import (
 type healthyMember struct{}
 
 func (healthyMember) IsRemovedOrStopping() bool                          { return false }
+func (healthyMember) AwaitsCheck() bool                                  { return false }
+func (healthyMember) AwaitAdmission(context.Context) bool                { return true }
 func (healthyMember) IsGated(string) bool                                { return false }
 func (healthyMember) IsFenced(bool) bool                                 { return false }
 func (healthyMember) FindFullVolume() (etcd.MemberName, bool)            { return "", false }

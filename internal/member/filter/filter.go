@@ -27,6 +27,10 @@ type Member interface {
 	IsRemovedOrStopping() bool
 	// IsGated reports whether a client with this common name must wait until the users of a fork are reconciled.
 	IsGated(commonName string) bool
+	// AwaitsCheck reports whether the operator has yet to admit clients after a cold start.
+	AwaitsCheck() bool
+	// AwaitAdmission waits briefly for the check of a cold start, and reports whether clients may use the data.
+	AwaitAdmission(ctx context.Context) bool
 	// IsFenced reports whether a move has stopped all writes. Unless reread is true, it may miss a fence that was just raised.
 	IsFenced(reread bool) bool
 	// FindFullVolume returns this member if its volume has no room even for small puts.

@@ -12,10 +12,9 @@ type ColdStart struct {
 	ID string `json:"id"`
 	// Revision is the revision after the first linearizable read. It is zero until then.
 	Revision int64 `json:"revision,omitempty"`
-	// UnixMilli is the time of that read.
+	// Admitted is true once the member serves clients, and UnixMilli is when it began to.
+	Admitted  bool  `json:"admitted,omitempty"`
 	UnixMilli int64 `json:"unixMilli,omitempty"`
-	// Admitted is true once the member serves clients.
-	Admitted bool `json:"admitted,omitempty"`
 }
 
 // AdmitRequest lets a member serve clients after a cold start. The agent rejects the request if etcd has started again.

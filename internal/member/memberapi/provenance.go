@@ -2,6 +2,7 @@ package memberapi
 
 import (
 	"strings"
+	"time"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
@@ -30,6 +31,11 @@ type Provenance struct {
 
 // Holds reports whether etcd must not start on the volume.
 func (p Provenance) Holds() bool { return p.Finding.Holds() || p.SupersededBy != nil }
+
+// ConcernsCluster reports whether the record is a reason not to serve the data of the other members either.
+func (p Provenance) ConcernsCluster() bool {
+	return p.Finding != nil && !p.Finding.Alone || p.SupersededBy != nil
+}
 
 // Supersession names the EtcdRestore that has moved a cluster to other volumes.
 type Supersession struct {
@@ -90,7 +96,9 @@ const (
 type Finding struct {
 	Kind    FindingKind `json:"kind"`
 	Witness Witness     `json:"witness"`
-	// Revision is the revision with which the members started. It is zero for a single copy, which is held without a comparison.
+	// Alone is true if the finding concerns only this volume. The other members serve, and replace it.
+	Alone bool `json:"alone,omitempty"`
+	// Revision is the highest revision that a member had at the start. It is zero if that is unknown.
 	Revision int64 `json:"revision,omitempty"`
 	// NewestRevision is the revision that the witness has of this timeline. It is set for FindingBehind.
 	NewestRevision int64 `json:"newestRevision,omitempty"`
@@ -112,6 +120,11 @@ type Successor struct {
 	BeganUnix int64 `json:"beganUnix,omitempty"`
 	// ForkRevision is the last revision of the earlier timeline that it has, or zero if that is unknown.
 	ForkRevision int64 `json:"forkRevision,omitempty"`
+}
+
+// FormatBeginning returns BeganUnix in the format of RFC 3339.
+func (s Successor) FormatBeginning() string {
+	return time.Unix(s.BeganUnix, 0).UTC().Format(time.RFC3339)
 }
 
 // ProvenanceRequest replaces the Provenance of a volume with data. The agent rejects the request if the IDs name another

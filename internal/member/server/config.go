@@ -34,6 +34,8 @@ type Config struct {
 
 	// Gate is the user gate with which etcd starts, or nil. It comes from the volume, and not from a flag.
 	Gate *memberapi.UserGate
+	// ColdStart comes from the volume too.
+	ColdStart ColdStartConfig
 	// Fence is the fence with which the timeline began, or zero. It comes from the volume too, and may have been lifted since.
 	Fence etcd.Fence
 

@@ -22,6 +22,8 @@ func (s *Server) NotReadyMessage() string {
 		return "no leader is known"
 	case s.noProgress() != "":
 		return "this member is behind its cluster and applies no entries"
+	case s.AwaitsCheck():
+		return "the operator has not checked yet that the cluster has its newest data"
 	case s.isGateClosed():
 		return "the users of this member are not reconciled yet"
 	}

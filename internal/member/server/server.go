@@ -37,7 +37,8 @@ type Server struct {
 	filter  *filter.Filter
 	conns   *clientconn.Table
 
-	gateOpened atomic.Bool // see OpenGate
+	gateOpened atomic.Bool               // see OpenGate
+	startGate  atomic.Pointer[startGate] // nil if etcd has started without a gate
 	fence      fenceState
 
 	transferPostponedAt atomic.Pointer[time.Time] // see awaitConnectedVoters
@@ -78,6 +79,9 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 		config: config, Stopped: make(chan struct{}), Clients: port, databaseAtStart: membersAtStart(volume.Layout(config.Dir)),
 		loadedTrust: config.trustOnDisk(), peers: newPeerShortages(), fence: fenceState{renewedAt: time.Now()},
 	}
+	if config.ColdStart.IsGated {
+		s.startGate.Store(newStartGate())
+	}
 	started := make(chan struct{})
 	defer close(started)
 	go exitOnBlockedPanic(started, log)
@@ -100,6 +104,7 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 	go s.repeat(checksPerKeyRead*s.checkInterval(), s.reloadTokenKey)
 	go s.measureIncomingDatabase()
 	go s.renewLeasesWhileFenced()
+	go s.watchService(log)
 	go port.serve(s)
 	return s, nil
 }

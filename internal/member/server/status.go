@@ -17,6 +17,7 @@ func (s *Server) Status(ready bool) *memberapi.Etcd {
 	e := s.Server
 	self := s.Self()
 	drainID := s.Clients.LastDrainID()
+	coldStart := s.startGate.Load().report() // read first, so that the revision is not older than the one in it
 	facts := s.readFacts()
 	status := &memberapi.Etcd{
 		ClusterID:    etcd.ClusterID(e.Cluster().ID()),
@@ -31,6 +32,7 @@ func (s *Server) Status(ready bool) *memberapi.Etcd {
 		AppliedIndex: e.AppliedIndex(),
 		Revision:     facts.revision,
 		Position:     facts.position,
+		ColdStart:    coldStart,
 		Auth:         facts.auth,
 		Compacted:    facts.compacted,
 		Quota:        etcdline.Quota(e),

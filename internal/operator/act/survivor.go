@@ -146,10 +146,10 @@ func (a *Actor) cancelRestore(ctx context.Context, s *Scope, step action.CancelR
 	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Record.Restore = nil })
 }
 
-// createRestore creates the EtcdRestore that spec.quorumLoss.policy requests. The name is unique to one loss of quorum, so
-// the action is idempotent.
-func (a *Actor) createRestore(ctx context.Context, s *Scope, _ action.CreateRestore) error {
-	if s.Cluster.Spec.QuorumLoss.Policy != v1alpha1.QuorumLossSurvivor {
+// createRestore creates the EtcdRestore of an automatic recovery. The name is unique to one loss of quorum, so the action
+// is idempotent.
+func (a *Actor) createRestore(ctx context.Context, s *Scope, step action.CreateRestore) error {
+	if !step.ForCopies && s.Cluster.Spec.QuorumLoss.Policy != v1alpha1.QuorumLossSurvivor {
 		return errors.New("spec.quorumLoss.policy is not Survivor")
 	}
 	if err := a.createIfMissing(ctx, resource.SurvivorRestore(s.Cluster)); err != nil {

@@ -83,7 +83,7 @@ func (b *Baseline) withReports(reports []*memberapi.Report) (next *Baseline, cha
 		m.Agent = report
 	}
 	next.History = b.History.With(&next.Observation)
-	next.Observation.Record.Rewind = next.History.Rewind
+	next.History.AddTo(&next.Observation)
 	return next, changed || !leadsToSameResult(b, next)
 }
 

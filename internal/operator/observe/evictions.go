@@ -68,7 +68,11 @@ func (o *Observer) needsSerialEvictions(ctx context.Context, res *Result) bool {
 	}
 	return slices.ContainsFunc(res.Observation.Members, func(m state.Member) bool {
 		pvc := res.PVCs[m.Name]
-		return pvc != nil && pvc.Spec.VolumeName != "" && findLocalNode(o.getCachedVolume(ctx, pvc), pvc.Annotations[annotationSelectedNode]) != ""
+		if pvc == nil || pvc.Spec.VolumeName == "" {
+			return false
+		}
+		volume, err := o.getCachedVolume(ctx, pvc)
+		return err == nil && findLocalNode(volume, pvc.Annotations[annotationSelectedNode]) != ""
 	})
 }
 

@@ -25,22 +25,30 @@ func (o *Observer) observeLocalVolume(ctx context.Context, res *Result) {
 	}
 	for _, m := range res.Observation.Members {
 		if pvc := res.PVCs[m.Name]; m.PVC != nil && m.PVC.ClusterID != 0 && pvc.Spec.VolumeName != "" {
-			m.PVC.LocalNode = findLocalNode(o.getCachedVolume(ctx, pvc), cmp.Or(m.Node, pvc.Annotations[annotationSelectedNode]))
+			if volume, err := o.getCachedVolume(ctx, pvc); err == nil {
+				m.PVC.LocalNode = findLocalNode(volume, cmp.Or(m.Node, pvc.Annotations[annotationSelectedNode]))
+			}
 		}
 	}
 }
 
-// getCachedVolume returns the volume of a PVC with only its spec, which is empty if the volume cannot be read.
-func (o *Observer) getCachedVolume(ctx context.Context, pvc *corev1.PersistentVolumeClaim) *corev1.PersistentVolume {
+// getCachedVolume returns the volume of a PVC with only its source and its node affinity. Both are empty if the volume is
+// gone, or if the operator may not read it.
+func (o *Observer) getCachedVolume(ctx context.Context, pvc *corev1.PersistentVolumeClaim) (*corev1.PersistentVolume, error) {
+	if o.Volumes == nil {
+		return &corev1.PersistentVolume{}, nil
+	}
 	cached, _ := o.Volumes.Get(pvc.UID)
-	if spec, ok := cached.(corev1.PersistentVolumeSpec); ok {
-		return &corev1.PersistentVolume{Spec: spec}
+	spec, isCached := cached.(corev1.PersistentVolumeSpec)
+	if !isCached {
+		volume := &corev1.PersistentVolume{}
+		if _, err := o.getLive(ctx, pvc.Spec.VolumeName, volume); err != nil && !apierrors.IsForbidden(err) {
+			return nil, err
+		}
+		spec = corev1.PersistentVolumeSpec{PersistentVolumeSource: volume.Spec.PersistentVolumeSource, NodeAffinity: volume.Spec.NodeAffinity}
+		o.Volumes.Set(pvc.UID, spec, volumeCacheTTL)
 	}
-	volume := &corev1.PersistentVolume{}
-	if _, err := o.getLive(ctx, pvc.Spec.VolumeName, volume); err == nil || apierrors.IsForbidden(err) {
-		o.Volumes.Set(pvc.UID, volume.Spec, volumeCacheTTL)
-	}
-	return &corev1.PersistentVolume{Spec: volume.Spec}
+	return &corev1.PersistentVolume{Spec: spec}, nil
 }
 
 // findLocalNode returns the node on whose disk a volume is, or "" for network storage. mountedOn is a node that uses

@@ -34,6 +34,9 @@ func (o *Observer) observePVCs(ctx context.Context, c *v1alpha1.EtcdCluster, res
 		}
 		m.PVC = summary
 	}
+	if err := o.observeVolumeIdentities(ctx, res); err != nil {
+		return err
+	}
 	return o.observeExpandability(ctx, res)
 }
 

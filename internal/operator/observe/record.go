@@ -4,13 +4,23 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
+// stoppingSteps has the actions after which members start again that were serving just before, by name.
+var stoppingSteps = map[string]state.Step{
+	action.Describe(action.RestartMember{}).Name: state.StepRestart,
+	"LiftSupersession":                           state.StepRollback,
+}
+
 // readRecord returns the state that the operator has persisted in the cluster's status.
 func readRecord(c *v1alpha1.EtcdCluster) state.Record {
 	r := state.Record{Operator: c.Status.Operator, ClusterID: parseClusterID(c.Status.ClusterID), CompletedRotation: c.Status.CompletedCARotation}
+	if intent := c.Status.Record.Intent; intent != nil {
+		r.LastStep = stoppingSteps[intent.Action]
+	}
 	if b := c.Status.Record.Bootstrap; b != nil {
 		r.Bootstrap = &state.Bootstrap{Token: b.Token, Discarding: b.Discarding}
 		if b.Restore != nil {

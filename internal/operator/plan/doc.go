@@ -21,6 +21,7 @@
 //   - rollout: new specs, images and etcd versions.
 //   - maintenance: compaction, defragmentation, full databases, and requests by annotation.
 //   - lifecycle: bootstrap, hibernation, in-place restore, and move.
+//   - coldstart: the check that members which start together have the newest data.
 //   - recovery: the loss of quorum, and the recovery from a survivor.
 //
 // This package has what needs several of them: the order of the rules, the notes on a decision, the progress of an

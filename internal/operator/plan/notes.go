@@ -6,6 +6,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/certificates"
+	"github.com/quorate/quorate/internal/operator/plan/coldstart"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/lifecycle"
 	"github.com/quorate/quorate/internal/operator/plan/maintenance"
@@ -25,6 +26,8 @@ var notes = []func(*state.Cluster, decision.Decision) decision.Note{
 	certificates.WrongCertificatesNote,
 	pendingRestoreNote,
 	recovery.NetworkNote,
+	coldstart.FindingNote,
+	coldstart.UncheckedNote,
 	membership.RewindNote,
 	rollout.ImageVersionNote,
 	membership.RelocationNote,

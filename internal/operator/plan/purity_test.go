@@ -92,7 +92,7 @@ func TestImports(t *testing.T) {
 		"github.com/quorate/quorate/internal/lib/timeline",
 	}
 	packages := []string{
-		"action", "list", "state", "decision", "objects", "certificates", "membership", "rollout", "maintenance", "lifecycle", "recovery", "coldstart",
+		"action", "list", "state", "decision", "objects", "certificates", "membership", "rollout", "maintenance", "lifecycle", "coldstart", "recovery",
 	}
 	for _, name := range packages {
 		allowed = append(allowed, "github.com/quorate/quorate/internal/operator/plan/"+name)

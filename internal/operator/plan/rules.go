@@ -44,6 +44,10 @@ var preconditionRules = []rule{
 	{"recordChosenPatch", rollout.RecordChosenPatch},
 	// Accept, refuse or end a request to defragment or to move leadership. This only writes the status.
 	{"trackRequest", maintenance.TrackRequest},
+	// Write onto the volumes that they are copies, or lack the newest data. Unless the cluster serves, that stops etcd.
+	{"recordFinding", coldstart.RecordFinding},
+	// Let clients in after a cold start whose check has passed. A paused cluster restarts too.
+	{"admitClients", coldstart.AdmitClients},
 	// Run the Job that asks the store at a cold start. A paused cluster restarts too. This rule never waits.
 	{"askStore", coldstart.AskStore},
 	// Stop here while spec.paused is true.
@@ -118,6 +122,8 @@ var lifecycleRules = []rule{
 	{"bootstrapCluster", inPhase(decision.PhaseBootstrap, lifecycle.BootstrapCluster)},
 	// Annotate the PVCs with the cluster ID, then allow the members to serve clients.
 	{"confirmBootstrap", lifecycle.ConfirmBootstrap},
+	// Write onto each volume which PersistentVolume it is, so that a copy of it is recognized.
+	{"recordIdentity", coldstart.RecordIdentity},
 	// Apply spec.storage.whenDeleted: Delete to PVCs from before a restore.
 	{"ownOldVolumes", objects.OwnOldVolumes},
 }
@@ -136,8 +142,12 @@ var quorumRules = []rule{
 	{"openSurvivorGate", inPhase(decision.PhaseRecovery, certificates.OpenSurvivorGate)},
 	// Rebuild the cluster from the member with the most complete log, on request.
 	{"recoverFromSurvivor", inPhase(decision.PhaseRecovery, recovery.RecoverFromSurvivor)},
+	// Stop here while the members are held, because their data may not be the newest.
+	{"reportHeldCluster", inPhase(decision.PhaseHeld, coldstart.ReportHeldCluster)},
 	// Stop here without a quorum, and explain how to get it back.
 	{"reportQuorumLoss", inPhase(decision.PhaseNoQuorum, recovery.ReportQuorumLoss)},
+	// Stop here until the check of a cold start has admitted clients.
+	{"awaitCheck", coldstart.AwaitCheck},
 	// Stop here if a peer URL was changed by hand. Later rules match members to pods by that URL.
 	{"reportWrongPeerURL", membership.ReportWrongPeerURL},
 }
@@ -202,6 +212,8 @@ var disruptionRules = []rule{
 var healthRules = []rule{
 	// Report a full database that needs a larger quota or fewer keys.
 	{"reportNoSpace", maintenance.ReportNoSpace},
+	// Report a finding that came when the cluster was already serving.
+	{"reportLateFinding", coldstart.ReportLateFinding},
 	// Report that the cluster went back in time, until a fork starts a new timeline.
 	{"reportRewind", membership.ReportRewind},
 	// Wait for unhealthy voters. An unreachable member never counts as lost.

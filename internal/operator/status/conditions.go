@@ -88,7 +88,7 @@ func (v View) isChangingOrDegraded() bool {
 	_, replacementPending := o.Etcd.Members.ByID(v.Desired.MemberToReplace)
 	return replacementPending || o.JoinNamesOnDeletedPVCs() != "" || o.Template.Changes.Any() || o.PVCTemplateDiff != "" || len(o.VersionPath) > 1 ||
 		len(o.Etcd.Members.Learners()) > 0 || len(o.FullDatabases()) > 0 || len(o.NamesOnNearlyFullVolumes()) > 0 || o.KeysDiffer() || o.HasTwoHistories() ||
-		len(o.CorruptAlarms()) > 0 || o.IsAuthPending() && !v.Desired.Paused ||
+		o.Finding() != nil || len(o.CorruptAlarms()) > 0 || o.IsAuthPending() && !v.Desired.Paused ||
 		slices.ContainsFunc(o.Members, func(m state.Member) bool { return m.HasOverriddenVersion(v.Desired.Version) })
 }
 
@@ -158,6 +158,8 @@ func (v View) explainFailedQuorumRead() (_ metav1.ConditionStatus, conditionReas
 	switch {
 	case o.Etcd.Unauthorized:
 		return metav1.ConditionUnknown, string(reason.EtcdRefusesOperator), "etcd refuses the operator: " + cause + "."
+	case d.Phase == decision.PhaseHeld, o.Finding().Holds() && d.Phase != decision.PhaseRecovery:
+		return metav1.ConditionFalse, string(d.Reason), "The members do not run, because their data may not be the newest."
 	case d.Reason == reason.StoppingForRestore:
 		return metav1.ConditionFalse, string(d.Reason), "The members stop for a restore."
 	case d.Reason == reason.MembersUnreachable, v.cluster().HasHealthyMajority():

@@ -8,8 +8,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/list"
 )
 
-// CreateRestore creates the EtcdRestore that spec.quorumLoss.policy: Survivor asks for.
-type CreateRestore struct{}
+// CreateRestore creates the EtcdRestore that spec.quorumLoss.policy: Survivor asks for, or that copied volumes need.
+type CreateRestore struct{ ForCopies bool }
 
 func (CreateRestore) describe() Description {
 	return Description{Name: "CreateRestore"}

@@ -57,6 +57,8 @@ const (
 	PhaseRecovery Phase = "Recovery"
 	// PhaseNoQuorum means that a formed cluster answers no linearizable read.
 	PhaseNoQuorum Phase = "NoQuorum"
+	// PhaseHeld means that the members do not run, because their data may not be the newest.
+	PhaseHeld Phase = "Held"
 	// PhaseDegraded means that the cluster has a quorum, and waits for an unhealthy voter.
 	PhaseDegraded Phase = "Degraded"
 )

@@ -36,8 +36,12 @@ func RecoverFromSurvivor(c *state.Cluster) *decision.Decision {
 		return nil
 	case request != nil && request.FromSurvivor && !c.IsRestoreCompleted(request):
 		return beginRecovery(c, request)
+	case request == nil && c.ForksCopies():
+		return requestRecovery(c, action.CreateRestore{ForCopies: true}, "The members have started on copies of their volumes, and no newer data is known. "+
+			"Starting a new timeline from the most complete log, so that no revision repeats. Writes after the copy are lost, and watches must start again.")
 	case request == nil && c.AutoRecover && c.QuorumLossTimedOut:
-		return requestRecovery(c)
+		return requestRecovery(c, action.CreateRestore{},
+			"Quorum is lost for good, and spec.quorumLoss.policy is Survivor. Creating an EtcdRestore with spec.source: Survivor.")
 	default:
 		return nil
 	}
@@ -67,9 +71,14 @@ func beginRecovery(c *state.Cluster, request *state.RestoreRequest) *decision.De
 	if d := checkRecoveryPreconditions(c, survey, request.Name); d != nil {
 		return d
 	}
+
+	cause := "Quorum is lost for good"
+	if c.Finding() != nil {
+		cause = "The volumes need a new timeline"
+	}
 	return decision.Act(action.BeginRestore{Name: request.Name, UID: request.UID, Epoch: c.Record.Epoch}, reason.RecoveringFromSurvivor, fmt.Sprintf(
-		"Quorum is lost for good. EtcdRestore %q recovers the cluster from %s.",
-		request.Name, describeCandidates(list.Filter(survey.membersWithData, state.Member.IsVoter))))
+		"%s. EtcdRestore %q recovers the cluster from %s.",
+		cause, request.Name, describeCandidates(list.Filter(survey.membersWithData, state.Member.IsVoter))))
 }
 
 func describeCandidates(members []state.Member) string {
@@ -79,9 +88,9 @@ func describeCandidates(members []state.Member) string {
 	return "one of " + list.Join(state.MemberNames(members))
 }
 
-// requestRecovery creates the EtcdRestore for spec.quorumLoss.policy: Survivor. The preconditions are the same as for a
-// manual recovery without spec.lostMembers.
-func requestRecovery(c *state.Cluster) *decision.Decision {
+// requestRecovery creates the EtcdRestore for copied volumes, or for spec.quorumLoss.policy: Survivor. The preconditions
+// are the same as for a manual recovery without spec.lostMembers.
+func requestRecovery(c *state.Cluster, create action.CreateRestore, cause string) *decision.Decision {
 	survey := surveyMembers(c, nil)
 	if d := checkRecoveryPreconditions(c, survey, ""); d != nil {
 		if d.Outcome == decision.OutcomeWait {
@@ -89,8 +98,7 @@ func requestRecovery(c *state.Cluster) *decision.Decision {
 		}
 		return d
 	}
-	return decision.Act(action.CreateRestore{}, reason.RecoveringFromSurvivor,
-		"Quorum is lost for good, and spec.quorumLoss.policy is Survivor. Creating an EtcdRestore with spec.source: Survivor.")
+	return decision.Act(create, reason.RecoveringFromSurvivor, cause)
 }
 
 // continueRecovery returns the next step of a recovery that is in progress.

@@ -1,6 +1,8 @@
 package recovery
 
 import (
+	"slices"
+
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -12,7 +14,7 @@ func (s memberSurvey) mostCompleteVoter() (state.Member, bool) {
 	var best state.Member
 	found := false
 	for _, m := range s.membersWithData {
-		if !m.IsVoter() || m.Agent.Log == nil {
+		if !m.IsVoter() || m.Agent.Log == nil || s.wentBackInTime(m) {
 			continue
 		}
 		if !found || isLogAhead(*m.Agent.Log, *best.Agent.Log) || !isLogAhead(*best.Agent.Log, *m.Agent.Log) && s.isBetterSurvivor(m, best) {
@@ -20,6 +22,17 @@ func (s memberSurvey) mostCompleteVoter() (state.Member, bool) {
 		}
 	}
 	return best, found
+}
+
+// wentBackInTime reports whether a held member cannot reach the revision of another voter, even if each entry that it has yet
+// to apply is a write. Members on older volumes may have held an election, so their later term says nothing.
+func (s memberSurvey) wentBackInTime(m state.Member) bool {
+	database, log := m.Agent.Database, m.Agent.Log
+	if database == nil || !m.Provenance().Holds() {
+		return false
+	}
+	reachable := database.Revision + int64(max(log.Index, database.Index)-database.Index)
+	return slices.ContainsFunc(s.membersWithData, func(other state.Member) bool { return other.IsVoter() && other.Revision() > reachable })
 }
 
 // isBetterSurvivor compares two members with equal logs. It prefers one that was not outvoted, and then one whose

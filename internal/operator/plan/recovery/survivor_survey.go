@@ -87,7 +87,10 @@ func (m absentMember) canComeBack() bool { return m.Pod != state.PodAbsent || m.
 func (s memberSurvey) possibleQuorum() []state.Member {
 	for _, reporter := range s.membersWithData {
 		voters := reporter.Agent.LocalMembers.Voters()
-		available := list.Filter(s.membersWithData, func(m state.Member) bool { _, ok := voters.ByID(state.AuthorizedMemberID(m)); return ok })
+		available := list.Filter(s.membersWithData, func(m state.Member) bool {
+			_, isVoter := voters.ByID(state.AuthorizedMemberID(m))
+			return isVoter && !m.Provenance().Holds()
+		})
 		if etcd.HasQuorum(len(available), len(voters)) {
 			return available
 		}

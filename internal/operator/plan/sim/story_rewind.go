@@ -31,7 +31,8 @@ func (s *Story) overlayRewind(o *state.Observation) {
 	}
 	o.Record.Rewind = s.overlay.Record.Rewind
 	s.history = s.history.With(o)
-	o.Record.Rewind, s.overlay.Record.Rewind = s.history.Rewind, s.history.Rewind
+	s.history.AddTo(o)
+	s.overlay.Record.Rewind = s.history.Rewind
 }
 
 func (s *Story) restartOperator() { s.history = state.History{} }

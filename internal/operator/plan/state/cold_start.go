@@ -1,23 +1,143 @@
 package state
 
-import "github.com/quorate/quorate/internal/member/memberapi"
+import (
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan/list"
+)
+
+// A cold start is one at which no member serves clients. The members then keep clients out, and report a ColdStart until the
+// operator has compared their data with its witnesses (decision 0087). This file has the facts about that start, and
+// finding.go the comparison.
+
+// ColdStart returns the start of etcd that the operator has yet to check, or nil.
+func (m Member) ColdStart() *memberapi.ColdStart {
+	if m.Agent == nil || m.Agent.Etcd == nil {
+		return nil
+	}
+	return m.Agent.Etcd.ColdStart
+}
+
+// AwaitsCheck reports whether the member's etcd runs, but keeps clients out.
+func (m Member) AwaitsCheck() bool {
+	start := m.ColdStart()
+	return start != nil && !start.Admitted
+}
+
+// LeadingMember returns the running member that leads the recorded timeline, if there is a quorum.
+func (o *Observation) LeadingMember() (Member, bool) {
+	leader := o.Leader()
+	return list.First(o.Members, func(m Member) bool {
+		status := m.etcdStatus()
+		return o.HasQuorum() && status != nil && status.ClusterID == o.Record.ClusterID && status.MemberID == leader
+	})
+}
+
+// IsServing reports whether a member admits clients to the leader's history. A member that kept running while the others
+// were reverted admits clients too, but can apply none of the new leader's entries.
+func (o *Observation) IsServing() bool {
+	leader, hasLeader := o.LeadingMember()
+	return hasLeader && slices.ContainsFunc(o.Members, func(m Member) bool {
+		status := m.etcdStatus()
+		isOpenVoter := status != nil && !m.AwaitsCheck() && !status.IsLearner && status.ClusterID == o.Record.ClusterID
+		return isOpenVoter && status.Term >= leader.Agent.Etcd.Term
+	})
+}
+
+// IsCold reports whether the members have a quorum, and wait for the check before any of them serves.
+func (o *Observation) IsCold() bool {
+	_, hasLeader := o.LeadingMember()
+	return hasLeader && !o.IsServing()
+}
+
+// ColdLeader returns the leader of a cold cluster, once it has confirmed its revision by a linearizable read.
+func (o *Observation) ColdLeader() (Member, bool) {
+	leader, _ := o.LeadingMember()
+	return leader, o.IsCold() && leader.ColdStart().Revision > 0
+}
+
+// startsToCheck returns the cold starts that need the store's answer. A member that joins a leader without one needs none.
+func (o *Observation) startsToCheck() (starts []memberapi.ColdStart) {
+	leader, hasLeader := o.LeadingMember()
+	for _, m := range o.MembersOfTimeline() {
+		start := m.ColdStart()
+		if hasLeader && start != nil && (start.Admitted || m.Name == leader.Name && start.Revision > 0) {
+			starts = append(starts, *start)
+		}
+	}
+	return starts
+}
+
+// maxClockSkewMillis is how far the clock that dates an object in the store may be behind that of a member.
+const maxClockSkewMillis = 15_000
 
 // StoreQuestion returns what the store has to answer now, or nil if nothing.
 func (c *Cluster) StoreQuestion() *StoreQuestion {
-	for _, m := range c.Members {
-		if status := m.etcdStatus(); c.HasStore && status != nil && status.ColdStart != nil && status.ColdStart.Revision > 0 {
-			return &StoreQuestion{Timeline: status.ClusterID, ID: status.ColdStart.ID}
+	if !c.HasStore || c.Hibernated {
+		return nil
+	}
+
+	if starts := c.startsToCheck(); len(starts) > 0 {
+		question := &StoreQuestion{Timeline: c.Record.ClusterID, ID: starts[0].ID}
+		for _, start := range starts {
+			if before := start.UnixMilli - maxClockSkewMillis; start.Admitted && (question.BeforeUnixMilli == 0 || before < question.BeforeUnixMilli) {
+				question.BeforeUnixMilli = before
+			}
 		}
+		return question
+	}
+
+	// Members are held at the first finding, and the store may know a graver one.
+	holder, isHeld := list.First(c.MembersOfTimeline(), func(m Member) bool {
+		finding := m.Provenance().Finding
+		return finding.Holds() && !finding.Alone
+	})
+	if isHeld && c.Finding().Witness != memberapi.WitnessStore && !c.Record.Restore.InProgress() {
+		return &StoreQuestion{Timeline: c.Record.ClusterID, ID: fmt.Sprintf("%s-%d", holder.Agent.Volume.ID, holder.Provenance().Version)}
 	}
 	return nil
 }
 
-// Finding returns the reason why the cluster's data is not known to be the newest, or nil.
-func (c *Cluster) Finding() *memberapi.Finding {
-	for _, m := range c.Members {
-		if finding := m.Provenance().Finding; finding != nil {
-			return finding
-		}
+// AwaitsStore reports whether the store has yet to answer a question.
+func (c *Cluster) AwaitsStore() bool { return c.StoreCheck.Answer == nil && c.StoreQuestion() != nil }
+
+// MembersOfTimeline returns the members with data of the recorded timeline whose agents keep a provenance.
+func (o *Observation) MembersOfTimeline() []Member {
+	return list.Filter(o.Members, func(m Member) bool {
+		return m.HasProvenance() && m.Agent.Volume.Authorization.ClusterID == o.Record.ClusterID
+	})
+}
+
+// voterReplicas returns the replicas of the voters, and the number of voters. Without a quorum, it relies on the agents' lists.
+func (c *Cluster) voterReplicas() (replicas []Member, voters int) {
+	listed := c.Etcd.Members.Voters()
+	if !c.HasQuorum() {
+		listed = c.MembersListedByAgents().Voters()
 	}
-	return nil
+
+	peers := map[string]bool{} // Lists of different ages can have two IDs for one pod.
+	for _, entry := range listed {
+		peers[fmt.Sprint(entry.PeerURLs)] = true
+	}
+	return list.Filter(c.Members, func(m Member) bool { _, isVoter := listed.ByPeerURL(m.PeerURL); return isVoter }), len(peers)
+}
+
+// CopiesPrevail reports whether so many voters run on copies that the others can never be a quorum. A voter that does not
+// answer may still have its original volume.
+func (c *Cluster) CopiesPrevail() bool {
+	replicas, voters := c.voterReplicas()
+	withoutOriginal := list.Filter(replicas, func(m Member) bool { return m.IsCopy() || c.HasNoUsableData(m) })
+	return slices.ContainsFunc(replicas, Member.IsCopy) && !etcd.HasQuorum(voters-len(withoutOriginal), voters)
+}
+
+// CanSpareCopies reports whether the members on copies can stop, because they serve nobody or the originals serve without them.
+func (c *Cluster) CanSpareCopies() bool {
+	replicas, voters := c.voterReplicas()
+	if !c.IsServing() {
+		return voters > 0 && !c.CopiesPrevail()
+	}
+	return etcd.HasQuorum(len(list.Filter(replicas, func(m Member) bool { return m.IsHealthy() && !m.IsCopy() })), voters)
 }

@@ -114,6 +114,9 @@ func (m Member) describeAgentState() string {
 		if m.Agent.Etcd != nil && m.Agent.Etcd.Defragmenting {
 			return "its database is being defragmented"
 		}
+		if m.AwaitsCheck() {
+			return "etcd runs, and serves clients once its data is checked"
+		}
 		return "etcd runs, but is not Ready yet"
 	case memberapi.StateStopping:
 		return "it is stopping"

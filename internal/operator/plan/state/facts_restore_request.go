@@ -18,7 +18,7 @@ const (
 	RestoreWithoutClusterID
 	// RestoreOfOtherTimeline means that the cluster has formed on another timeline than the named one.
 	RestoreOfOtherTimeline
-	// RestoreUnneeded means that the source is a survivor, and the cluster has a quorum.
+	// RestoreUnneeded means that the source is a survivor, and the cluster has a quorum and no finding.
 	RestoreUnneeded
 )
 
@@ -36,7 +36,7 @@ func (o *Observation) JudgeRestore(request *RestoreRequest) RestoreVerdict {
 		return RestoreUndecided
 	case request.ReplacesClusterID != current:
 		return RestoreOfOtherTimeline
-	case request.FromSurvivor && o.HasQuorum():
+	case request.FromSurvivor && o.HasQuorum() && o.Finding() == nil:
 		return RestoreUnneeded
 	default:
 		return RestoreAllowed

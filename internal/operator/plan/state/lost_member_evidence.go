@@ -39,6 +39,8 @@ func (c *Cluster) lossEvidenceFromAgent(member ListedMember, replica *Member) st
 		return ""
 	case verdict == VerdictLost:
 		return evidence
+	case c.isOutdatedAlone(*replica):
+		return "its volume is a copy, or has older data than the cluster had"
 	case c.HasCorruptKeys(member.Entry.ID):
 		return "two comparisons found that its data differs from that of the other members, and it was the same before"
 	case replica.Agent.State == memberapi.StateStopping:
@@ -52,6 +54,13 @@ func (c *Cluster) lossEvidenceFromAgent(member ListedMember, replica *Member) st
 	default:
 		return ""
 	}
+}
+
+// isOutdatedAlone reports whether a member is held for its own volume, and the leader has all of its writes.
+func (c *Cluster) isOutdatedAlone(m Member) bool {
+	finding := m.Provenance().Finding
+	leader, hasLeader := c.LeadingMember()
+	return m.IsHeld() && finding != nil && finding.Alone && hasLeader && leader.Revision() >= m.Revision()
 }
 
 // HasCorruptKeys reports whether hash comparisons prove that the member's keys are wrong. See IsOutvoted.

@@ -50,6 +50,8 @@ type Observation struct {
 	// BackupSource is the backup to bootstrap from. It is nil if there is none, or if the cluster is formed.
 	// During a move, it has only the state of the Job, also for a formed cluster.
 	BackupSource *BackupSource
+	// SeenRevision is the highest revision that the operator remembers of the recorded timeline. The controller sets it with History.
+	SeenRevision int64
 	// StoreCheck is the state of the question that a cold start asks the store.
 	StoreCheck StoreCheck
 	// RestoreSkipped is true if existing data took precedence over spec.bootstrap.restore.

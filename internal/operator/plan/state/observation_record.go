@@ -36,7 +36,21 @@ type Record struct {
 	Restore *RestoreRecord
 	// Version is the patch that was chosen for a line in spec.version, or empty.
 	Version string
+	// LastStep classifies the last action, by its intent.
+	LastStep Step
 }
+
+// Step is a kind of action that matters to the next start of the members.
+type Step int
+
+// The kinds of actions.
+const (
+	StepOther Step = iota
+	// StepRestart has restarted a serving member.
+	StepRestart
+	// StepRollback has released the volumes of a restore that was rolled back.
+	StepRollback
+)
 
 // JoiningLearner binds a member ID to the only volume that may use it. A learner that has lost its volume may have
 // acknowledged entries, so its ID is never given to another volume.

@@ -10,8 +10,9 @@ import (
 )
 
 // Raft assumes that a disk never forgets. A volume that is reverted to an older copy breaks that assumption, and etcd
-// does not notice. This file finds such a rewind in reports that cannot belong to one history. It never compares how
-// far two members have come, so lag and the time of a report do not matter.
+// does not notice. The check of a cold start keeps clients from such data (finding.go). This file is for a cluster that
+// has served it all the same: it finds the rewind in reports that cannot belong to one history. It never compares how far two
+// members have come, so lag and the time of a report do not matter.
 
 // Rewind is the finding that a timeline has lost committed entries. Only another timeline ends it.
 type Rewind struct {
@@ -75,6 +76,32 @@ func (h History) With(o *Observation) History {
 	return next
 }
 
+// AddTo gives an observation what the history remembers. The history must include that observation.
+func (h History) AddTo(o *Observation) {
+	o.Record.Rewind, o.SeenRevision = h.Rewind, 0
+	if h.clusterID != o.Record.ClusterID {
+		return
+	}
+
+	var revisions []int64
+	for _, m := range o.Members {
+		if seen, ok := h.furthest[m.Name]; ok {
+			revisions = append(revisions, seen.Revision)
+		}
+	}
+	slices.Sort(revisions)
+	switch count := len(revisions); {
+	case count > 0 && o.hasOneMember():
+		o.SeenRevision = revisions[count-1]
+	case count > 1: // One pod may be lying.
+		o.SeenRevision = revisions[count-2]
+	}
+}
+
+func (o *Observation) hasOneMember() bool {
+	return o.StatefulSetReplicas == 1 && o.CountFormedPVCs() <= 1
+}
+
 // findRewind returns nil if the reports fit one history, or would do so without those of one pod, which may be lying.
 // The only member of a cluster has to be believed.
 func (h History) findRewind(o *Observation) *Rewind {
@@ -96,7 +123,7 @@ func (h History) findRewind(o *Observation) *Rewind {
 	explainsAll := func(name etcd.MemberName) bool {
 		return !slices.ContainsFunc(found, func(c contradiction) bool { return c.member != name && c.witness != name })
 	}
-	isAlone := o.StatefulSetReplicas == 1 && o.CountFormedPVCs() <= 1
+	isAlone := o.hasOneMember()
 	if isAlone { // Former members may have lied.
 		found = list.Filter(found, func(c contradiction) bool { return c.member == c.witness })
 	}
@@ -106,9 +133,10 @@ func (h History) findRewind(o *Observation) *Rewind {
 	return rewind
 }
 
-// positionOf returns a member's position in the recorded timeline, or nil if it reports none.
+// positionOf returns a member's position in the recorded timeline, or nil if it reports none. A member that keeps
+// clients out has repeated no revision, so its position is left to JudgeData.
 func (o *Observation) positionOf(m *Member) *memberapi.Position {
-	if m == nil || m.Agent == nil || m.Agent.Etcd == nil || m.Agent.Etcd.ClusterID != o.Record.ClusterID {
+	if m == nil || m.Agent == nil || m.Agent.Etcd == nil || m.Agent.Etcd.ClusterID != o.Record.ClusterID || m.AwaitsCheck() {
 		return nil
 	}
 	return m.Agent.Etcd.Position

@@ -1,0 +1,213 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"go.uber.org/zap"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/member/volume"
+)
+
+// A volume may be older than it looks, so etcd starts behind a gate that keeps clients from the data. A member that finds
+// its peers serving opens the gate at once. Otherwise the start is cold: the operator compares the data with what it and
+// the store know, and then admits clients. Members must also restart alone, so the gate opens by itself after a wait.
+
+// ReadinessPath is the path of the readiness probe. Besides 200 and 503, it answers with the two statuses below.
+const ReadinessPath = "/readyz"
+
+const (
+	// StatusAwaitsCheck means that the member's gate is closed.
+	StatusAwaitsCheck = http.StatusTooEarly
+	// StatusHasFinding means that the member's volume has a finding about the whole cluster.
+	StatusHasFinding = http.StatusLocked
+)
+
+const (
+	// ordinaryWait leaves ten of the promised 30 seconds for etcd's start and the election.
+	ordinaryWait = 20 * time.Second
+	// failoverWait applies if another site may have recovered the cluster from its store. The promise is three minutes.
+	failoverWait = 170 * time.Second
+	// minFailoverOutage is the outage after which a failover is possible.
+	minFailoverOutage = 5 * time.Minute
+
+	gatePollInterval = 25 * time.Millisecond
+	// peerQueryInterval is the time between two rounds of questions to the peers.
+	peerQueryInterval = 250 * time.Millisecond
+	// servingMarkInterval is the precision with which a member knows how long it was down.
+	servingMarkInterval = 5 * time.Second
+)
+
+// ColdStartConfig says how etcd's start is checked.
+type ColdStartConfig struct {
+	// IsGated is false for the first start of a member on its timeline, whose data the operator has just chosen.
+	IsGated bool
+	// Provenance returns the current record of the volume. It may be nil.
+	Provenance func() memberapi.Provenance `json:"-"`
+	// OrdinaryWait, FailoverWait and FailoverOutage override the times above. Only tests set them.
+	OrdinaryWait, FailoverWait, FailoverOutage time.Duration
+}
+
+func (c ColdStartConfig) provenance() memberapi.Provenance {
+	if c.Provenance == nil {
+		return memberapi.Provenance{}
+	}
+	return c.Provenance()
+}
+
+// chooseWait returns how long a member with a leader waits for the operator's check.
+func (c ColdStartConfig) chooseWait(outage time.Duration) time.Duration {
+	if c.isFailoverPossible(outage) {
+		return cmp.Or(c.FailoverWait, failoverWait)
+	}
+	return cmp.Or(c.OrdinaryWait, ordinaryWait)
+}
+
+func (c ColdStartConfig) isFailoverPossible(outage time.Duration) bool {
+	return outage > cmp.Or(c.FailoverOutage, minFailoverOutage) && c.provenance().HasStore
+}
+
+// watchService opens the gate, and then records on the volume that the member serves. A member that keeps running without
+// a leader is as much down as a stopped one, so it closes the gate again once a failover is possible.
+func (s *Server) watchService(log *zap.Logger) {
+	layout := volume.Layout(s.config.Dir)
+	lastServed := time.Now()
+	interval := min(servingMarkInterval, cmp.Or(s.config.ColdStart.FailoverOutage, minFailoverOutage)/4)
+
+	for {
+		if gate := s.startGate.Load(); !gate.isOpen() {
+			if !s.guardGate(gate, layout.LastServed(), log) {
+				return
+			}
+			lastServed = time.Now()
+		}
+
+		switch now := time.Now(); {
+		case s.leader() != 0:
+			lastServed = now
+			_ = layout.MarkServing(now) // A missing mark only prolongs the wait for an operator or a store that is down.
+		case s.config.ColdStart.isFailoverPossible(now.Sub(lastServed)):
+			log.Info("the member has had no leader for long, and serves again after the check of a cold start")
+			s.startGate.Store(newStartGate())
+			continue
+		}
+
+		if !s.sleep(s.Clients.ctx, interval) {
+			return
+		}
+	}
+}
+
+// guardGate returns true when the gate is open, and false if etcd stops first.
+func (s *Server) guardGate(gate *startGate, lastServed time.Time, log *zap.Logger) bool {
+	ctx, cancel := context.WithCancel(s.Clients.ctx)
+	defer cancel()
+	go s.renewLeasesUntilDone(ctx)
+
+	var deadline time.Time
+	var leaderHasWaited bool
+	for ; !gate.isOpen(); s.sleep(ctx, gatePollInterval) {
+		roundStart := time.Now()
+		if ctx.Err() != nil || s.IsRemovedOrStopping() {
+			return false
+		}
+		if s.leader() == 0 {
+			deadline = time.Time{} // The operator can check nothing without a quorum, so that time does not count.
+			continue
+		}
+
+		leaderStatus := s.askLeader(ctx)
+		leaderHasWaited = leaderHasWaited || leaderStatus == StatusAwaitsCheck
+		if leaderStatus == http.StatusOK {
+			gate.open(!leaderHasWaited)
+			break
+		}
+		if deadline.IsZero() {
+			deadline = roundStart.Add(s.config.ColdStart.chooseWait(roundStart.Sub(lastServed)))
+		}
+		if !s.confirmRevision(ctx, gate) {
+			continue
+		}
+
+		serving, withFinding := s.countServingVoters(ctx)
+		switch hasFinding := withFinding > 0 || s.config.ColdStart.provenance().ConcernsCluster(); {
+		case etcd.HasQuorum(serving, len(s.Members().Voters())):
+			gate.open(false)
+		case time.Now().After(deadline) && !hasFinding:
+			log.Warn("the operator has not completed the check of this cold start in time, so the member serves without it")
+			gate.open(false)
+		default:
+			s.sleep(ctx, peerQueryInterval)
+		}
+	}
+	return true
+}
+
+// confirmRevision records the revision after a linearizable read, unless the gate has it already.
+func (s *Server) confirmRevision(ctx context.Context, gate *startGate) bool {
+	if state := gate.report(); state == nil || state.Revision > 0 {
+		return true
+	}
+	if !s.HasJoined() {
+		return false
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, s.Server.Cfg.ElectionTimeout())
+	defer cancel()
+	if s.Server.LinearizableReadNotify(ctx) != nil {
+		return false
+	}
+	return s.Scanner.WithBackend(func(etcdline.Backend) { gate.setRevision(s.Server.KV().Rev()) }) == nil
+}
+
+// askLeader returns the status of the leader's readiness probe, or 0 if this member leads or gets no answer.
+func (s *Server) askLeader(ctx context.Context) int {
+	leader, isListed := s.Members().ByID(s.leader())
+	if !isListed || leader.ID == s.ID() {
+		return 0
+	}
+	return s.askReadiness(ctx, leader)
+}
+
+// countServingVoters counts the other voters that serve clients, and those that have a finding.
+func (s *Server) countServingVoters(ctx context.Context) (serving, withFinding int) {
+	var servingCount, findingCount atomic.Int32
+	var wg sync.WaitGroup
+	for _, voter := range s.Members().Voters() {
+		if voter.ID == s.ID() {
+			continue
+		}
+		wg.Go(func() {
+			switch s.askReadiness(ctx, voter) {
+			case http.StatusOK:
+				servingCount.Add(1)
+			case StatusHasFinding:
+				findingCount.Add(1)
+			}
+		})
+	}
+	wg.Wait()
+	return int(servingCount.Load()), int(findingCount.Load())
+}
+
+func (s *Server) askReadiness(ctx context.Context, m etcd.Member) int {
+	ctx, cancel := context.WithTimeout(ctx, peerPollTimeout)
+	defer cancel()
+	return s.askPeer(ctx, m, http.MethodHead, ReadinessPath)
+}
+
+// renewLeasesUntilDone keeps all leases alive while their owners cannot renew them. That also keeps the revision still.
+func (s *Server) renewLeasesUntilDone(ctx context.Context) {
+	for s.sleep(ctx, renewalInterval) {
+		attempt, cancel := context.WithTimeout(ctx, fenceTimeout)
+		_, _ = s.renewLeases(attempt) // The next renewal makes up for a failure.
+		cancel()
+	}
+}

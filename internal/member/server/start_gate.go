@@ -1,0 +1,103 @@
+package server
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/quorate/quorate/internal/member/memberapi"
+)
+
+// maxRequestDelay is how long a request waits for the gate. Beside serving peers, the gate opens well within it.
+const maxRequestDelay = time.Second
+
+// startGate keeps clients out during one cold start. cold_start.go decides when it opens.
+type startGate struct {
+	opened chan struct{}
+
+	mu    sync.Mutex
+	state memberapi.ColdStart
+	// isChecked is true once the operator has nothing left to check. The gate is then open.
+	isChecked bool
+}
+
+func newStartGate() *startGate {
+	return &startGate{opened: make(chan struct{}), state: memberapi.ColdStart{ID: uuid.NewString()}}
+}
+
+// isOpen is true for nil.
+func (g *startGate) isOpen() bool {
+	if g == nil {
+		return true
+	}
+	select {
+	case <-g.opened:
+		return true
+	default:
+		return false
+	}
+}
+
+func (g *startGate) open(isChecked bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+
+	g.isChecked = g.isChecked || isChecked
+	if !g.state.Admitted {
+		g.state.Admitted, g.state.UnixMilli = true, time.Now().UnixMilli()
+		close(g.opened)
+	}
+}
+
+// report returns nil if there is no gate, or nothing to check.
+func (g *startGate) report() *memberapi.ColdStart {
+	if g == nil {
+		return nil
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+
+	if g.isChecked {
+		return nil
+	}
+	return new(g.state)
+}
+
+func (g *startGate) setRevision(revision int64) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.state.Revision = revision
+}
+
+// AwaitsCheck reports whether the gate of a cold start is closed. It takes no lock.
+func (s *Server) AwaitsCheck() bool { return !s.startGate.Load().isOpen() }
+
+// IsUnchecked reports whether the operator has yet to complete the check of a cold start.
+func (s *Server) IsUnchecked() bool { return s.startGate.Load().report() != nil }
+
+// AwaitAdmission implements filter.Member.
+func (s *Server) AwaitAdmission(ctx context.Context) bool {
+	gate := s.startGate.Load()
+	if gate.isOpen() {
+		return true
+	}
+	select {
+	case <-gate.opened:
+		return true
+	case <-time.After(maxRequestDelay):
+	case <-ctx.Done():
+	}
+	return false
+}
+
+// Admit opens the gate for the operator. It returns false if the request is for another start.
+func (s *Server) Admit(req memberapi.AdmitRequest) bool {
+	gate := s.startGate.Load()
+	if gate == nil || gate.state.ID != req.StartID { // The ID never changes.
+		return false
+	}
+	gate.open(req.Checked)
+	return true
+}

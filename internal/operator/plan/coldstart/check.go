@@ -1,0 +1,171 @@
+package coldstart
+
+import (
+	"fmt"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/decision"
+	"github.com/quorate/quorate/internal/operator/plan/list"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+)
+
+// RecordFinding brings the findings on the volumes up to date. A finding that is not late stops etcd, so the other rules
+// then see a cluster without a quorum, in which no member is replaced.
+func RecordFinding(c *state.Cluster) *decision.Decision {
+	if d := holdFormerTimeline(c); d != nil {
+		return d
+	}
+	if c.Record.Restore.InProgress() && c.Finding() != nil || c.FollowRecoveries(c.Record.ClusterID).ID != c.Record.ClusterID {
+		return nil // The timeline is about to end.
+	}
+
+	finding := c.JudgeData()
+	if request := c.RestoreRequest; request != nil && request.FromSurvivor && !c.IsRestoreCompleted(request) && c.HasQuorum() {
+		finding = stopForRecovery(c, finding)
+	}
+	if finding == nil {
+		return clearFindings(c)
+	}
+
+	// Without a quorum, a volume that has just come back gets no finding: it may be the first of a quorum with the newest data.
+	outdated := list.Filter(c.MembersOfTimeline(), func(m state.Member) bool {
+		own := m.Provenance().Finding
+		isHeldBesideServing := finding.Late && own.Holds() && own.Alone
+		if own == nil {
+			return c.HasQuorum()
+		}
+		return *own != *finding && !isHeldBesideServing
+	})
+	reasonCode, cause := describeFinding(c, finding)
+	return writeFinding(outdated, finding, reasonCode, cause)
+}
+
+// stopForRecovery returns the finding that stops all members, because the user has chosen to keep their data as a new timeline.
+func stopForRecovery(c *state.Cluster, judged *memberapi.Finding) *memberapi.Finding {
+	if judged == nil && c.RecordedFinding() == nil {
+		judged = c.Finding() // The marks of an earlier restore.
+	}
+	if judged == nil {
+		return nil
+	}
+	finding := *judged
+	finding.Late = false
+	return &finding
+}
+
+// clearFindings handles a cluster without a finding, in which only single volumes may be unfit.
+func clearFindings(c *state.Cluster) *decision.Decision {
+	members := c.MembersOfTimeline()
+	alone := &memberapi.Finding{Kind: memberapi.FindingCopied, Witness: memberapi.WitnessVolumes, Alone: true}
+
+	// A copy must not vote: it has forgotten what it acknowledged.
+	if copies := list.Filter(members, func(m state.Member) bool { return m.IsCopy() && !m.Provenance().Holds() }); len(copies) > 0 && c.CanSpareCopies() {
+		return writeFinding(copies, alone, reason.ReplacingMember, fmt.Sprintf(
+			"The volume of %s is a copy, and may lack acknowledged writes. Stopping its etcd, to replace it from the other members.", joinNames(copies)))
+	}
+
+	released := list.Filter(members, func(m state.Member) bool {
+		own := m.Provenance().Finding
+		return own != nil && (!own.Alone || own.Kind == memberapi.FindingCopied && c.CopiesPrevail())
+	})
+	if len(released) == 0 {
+		return nil
+	}
+
+	// A member that was held on older data has entries that conflict with those of the volumes that have come back.
+	isOutdated := func(m state.Member) bool {
+		own := m.Provenance().Finding
+		return own.Holds() && !own.Alone && own.Kind != memberapi.FindingSuperseded
+	}
+	if outdated := list.Filter(released, isOutdated); len(outdated) > 0 {
+		alone.Kind = memberapi.FindingBehind
+		return writeFinding(outdated, alone, reason.ReplacingMember, fmt.Sprintf(
+			"A quorum of members has the newest data again. %s was held on older data, and is replaced.", joinNames(outdated)))
+	}
+	return writeFinding(released, nil, reason.CheckingColdStart, fmt.Sprintf(
+		"The reason to distrust the data of %s no longer applies. Removing it from the volume.", joinNames(released)))
+}
+
+// holdFormerTimeline stops members that have started on volumes from before a restore or recovery that the status knows of.
+// membership.ReportFormerTimeline reports them.
+func holdFormerTimeline(c *state.Cluster) *decision.Decision {
+	if c.Record.Restore.InProgress() || len(c.MembersOfTimeline()) > 0 {
+		return nil
+	}
+
+	reverted := list.Filter(c.Members, func(m state.Member) bool { return c.IsOnFormerTimeline(m) && m.HasProvenance() && m.AwaitsCheck() })
+	finding := &memberapi.Finding{
+		Kind: memberapi.FindingSuperseded, Witness: memberapi.WitnessOperator, Successor: memberapi.Successor{Timeline: c.Record.ClusterID},
+	}
+	return writeFinding(reverted, finding, reason.WentBackInTime, fmt.Sprintf(
+		"The data of %s is from a timeline that %s has replaced. Stopping etcd there.", joinNames(reverted), c.Record.ClusterID))
+}
+
+// writeFinding returns nil if there are no members. finding may be nil.
+func writeFinding(members []state.Member, finding *memberapi.Finding, reasonCode reason.Reason, cause string) *decision.Decision {
+	if len(members) == 0 {
+		return nil
+	}
+	writes := list.Map(members, func(m state.Member) state.ProvenanceWrite {
+		return m.ChangeProvenance(func(p *memberapi.Provenance) { p.Finding = finding })
+	})
+	return decision.Act(action.RecordFinding{Writes: writes}, reasonCode, cause)
+}
+
+// AdmitClients opens the members' gates if the check has found nothing, or if the cluster serves already. It ends the check
+// once the store has answered. While the store is silent, the agents open their gates by themselves after a wait.
+func AdmitClients(c *state.Cluster) *decision.Decision {
+	finding := c.Finding()
+	_, isConfirmed := c.ColdLeader()
+	hasPassed := isConfirmed && !finding.Holds() && (!c.AwaitsStore() || c.IsPlannedRestart())
+	if !hasPassed && !c.IsServing() {
+		return nil
+	}
+
+	// With a late finding the question stays open, so that the store is asked again after an exclusion.
+	isChecked := !c.AwaitsStore() && (finding == nil || c.StoreQuestion() == nil)
+	members := list.Filter(c.MembersOfTimeline(), func(m state.Member) bool {
+		return m.IsRunning() && m.ColdStart() != nil && (m.AwaitsCheck() || isChecked)
+	})
+	if len(members) == 0 {
+		return nil
+	}
+
+	requests := list.Map(members, func(m state.Member) memberapi.AdmitRequest {
+		return memberapi.AdmitRequest{ClusterID: c.Record.ClusterID, StartID: m.ColdStart().ID, Checked: isChecked}
+	})
+	cause := "Nothing shows that the cluster has had newer data than %s started with."
+	if !isChecked {
+		cause = "Admitting clients to %s without waiting for the store."
+	}
+	return decision.Act(action.AdmitClients{Members: state.MemberNames(members), Requests: requests}, reason.CheckingColdStart, fmt.Sprintf(cause, joinNames(members)))
+}
+
+// RecordIdentity writes onto each volume which PersistentVolume it is, so that a copy can be told from it later. It also tells
+// the agents whether to wait longer for a store. It leaves members alone until they serve.
+func RecordIdentity(c *state.Cluster) *decision.Decision {
+	var writes []state.ProvenanceWrite
+	for _, m := range c.MembersOfTimeline() {
+		if !m.IsRunning() || m.AwaitsCheck() || m.PVC == nil || m.PVC.Deleting || m.IsCopy() {
+			continue
+		}
+
+		recorded, identity := m.Provenance(), m.PVC.Volume
+		if identity.Name == "" || identity.Name == recorded.Identity.Name && identity.Handle == "" { // The operator may not read the volume now.
+			identity = recorded.Identity
+		}
+		if identity != recorded.Identity || c.HasStore != recorded.HasStore {
+			writes = append(writes, m.ChangeProvenance(func(p *memberapi.Provenance) { p.Identity, p.HasStore = identity, c.HasStore }))
+		}
+	}
+
+	if len(writes) == 0 {
+		return nil
+	}
+	return decision.Act(action.RecordIdentity{Writes: writes}, reason.MarkingVolumes, fmt.Sprintf(
+		"Recording on the volume of %s which PersistentVolume it is, and whether the cluster has a store.", list.Join(action.WrittenMembers(writes))))
+}
+
+func joinNames(members []state.Member) string { return list.Join(state.MemberNames(members)) }

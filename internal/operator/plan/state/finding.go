@@ -1,0 +1,194 @@
+package state
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan/list"
+)
+
+// findingGravity orders the kinds of findings. A graver one replaces a lesser one, whose remedy would lose more.
+var findingGravity = []memberapi.FindingKind{memberapi.FindingCopied, memberapi.FindingBehind, memberapi.FindingSuperseded}
+
+// gravest returns the finding that decides, or nil if all are nil. Of equal ones, it returns the first.
+func gravest(findings ...*memberapi.Finding) *memberapi.Finding {
+	findings = slices.DeleteFunc(slices.Clone(findings), func(f *memberapi.Finding) bool { return f == nil })
+	if len(findings) == 0 {
+		return nil
+	}
+	return slices.MaxFunc(findings, func(a, b *memberapi.Finding) int {
+		return cmp.Or(cmp.Compare(slices.Index(findingGravity, a.Kind), slices.Index(findingGravity, b.Kind)), cmp.Compare(a.NewestRevision, b.NewestRevision))
+	})
+}
+
+// Finding returns the reason why the cluster's data cannot be served as the newest, as the volumes record it, or nil.
+func (o *Observation) Finding() *memberapi.Finding {
+	if finding := o.RecordedFinding(); finding != nil {
+		return finding
+	}
+	if _, isMarked := o.SupersededMember(); isMarked {
+		return &memberapi.Finding{Kind: memberapi.FindingSuperseded, Witness: memberapi.WitnessVolumes, Late: o.IsServing()}
+	}
+	return nil
+}
+
+// RecordedFinding returns the gravest finding about the whole cluster on the volumes of its timeline, or nil.
+func (o *Observation) RecordedFinding() *memberapi.Finding {
+	return gravest(list.Map(o.MembersOfTimeline(), func(m Member) *memberapi.Finding {
+		if finding := m.Provenance().Finding; finding != nil && !finding.Alone {
+			return finding
+		}
+		return nil
+	})...)
+}
+
+// SupersededMember returns a member that has stopped on a volume which an earlier in-place restore has replaced.
+func (o *Observation) SupersededMember() (Member, bool) {
+	return list.First(o.MembersOfTimeline(), func(m Member) bool {
+		return m.Provenance().SupersededBy != nil && m.Agent.Etcd == nil && (!o.Record.Restore.InProgress() || o.Record.Restore.FromSurvivor)
+	})
+}
+
+// JudgeData returns the finding that the volumes should record now, or nil. It is the only function that compares the data
+// with the witnesses. Without a cold quorum it cannot acquit, so a recorded finding then stays unless the user has excluded its cause.
+func (c *Cluster) JudgeData() *memberapi.Finding {
+	recorded := c.RecordedFinding()
+	if recorded != nil && slices.Contains(c.ExcludedTimelines, recorded.Successor.Timeline) {
+		return nil
+	}
+
+	if leader, isCold := c.ColdLeader(); isCold {
+		return c.judgeColdStart(leader, recorded)
+	}
+	if c.IsServing() {
+		return c.judgeServingCluster(recorded)
+	}
+	if !recorded.Holds() {
+		return recorded
+	}
+	fromStore := c.compareWithStore(recorded.Revision)
+	if fromStore != nil && fromStore.Kind == recorded.Kind && fromStore.NewestRevision == recorded.NewestRevision {
+		return fromStore // The store is the witness that a restore can use.
+	}
+	return gravest(recorded, fromStore)
+}
+
+// judgeColdStart compares the revision that the members would serve with every witness. Copies lead to a new timeline from
+// the most complete log, so for them the highest revision of any member counts.
+func (c *Cluster) judgeColdStart(leader Member, recorded *memberapi.Finding) *memberapi.Finding {
+	served, highest := leader.Agent.Etcd.Revision, c.HighestRevision()
+	var copied *memberapi.Finding
+	if c.CopiesPrevail() {
+		served = highest
+		copied = &memberapi.Finding{Kind: memberapi.FindingCopied, Witness: memberapi.WitnessVolumes}
+	}
+
+	// The revisions of a cluster that has served since its finding prove nothing, and a successor does not go away.
+	if recorded != nil && !recorded.Late && recorded.Kind != memberapi.FindingSuperseded && recorded.NewestRevision <= served {
+		recorded = nil
+	}
+
+	finding := gravest(c.compareWithStore(served), recorded,
+		findBehind(served, highest, memberapi.WitnessMember), findBehind(served, c.highestSeenRevision(), memberapi.WitnessOperator), copied)
+	if finding == nil {
+		return nil
+	}
+	judged := *finding
+	judged.Revision, judged.Late = highest, finding.Late && c.IsPlannedRestart()
+	return &judged
+}
+
+// judgeServingCluster completes a check that has come too late to keep clients out. History finds a rewind that the operator
+// itself has witnessed.
+func (c *Cluster) judgeServingCluster(recorded *memberapi.Finding) *memberapi.Finding {
+	var copied *memberapi.Finding
+	if c.CopiesPrevail() {
+		copied = &memberapi.Finding{Kind: memberapi.FindingCopied, Witness: memberapi.WitnessVolumes}
+	}
+
+	finding := gravest(recorded, c.compareWithStore(c.revisionAtColdStart()), copied)
+	if finding == nil {
+		return nil
+	}
+	judged := *finding
+	judged.Late = true
+	return &judged
+}
+
+// compareWithStore returns what the store's answer says about members with this revision, or nil. Zero means an unknown revision.
+func (c *Cluster) compareWithStore(revision int64) *memberapi.Finding {
+	answer := c.StoreCheck.Answer
+	switch {
+	case answer == nil:
+		return nil
+	case answer.Successor.Timeline != 0:
+		return &memberapi.Finding{Kind: memberapi.FindingSuperseded, Witness: memberapi.WitnessStore, Revision: revision, Successor: answer.Successor}
+	default:
+		return findBehind(revision, answer.Revision, memberapi.WitnessStore)
+	}
+}
+
+func findBehind(revision, newest int64, witness memberapi.Witness) *memberapi.Finding {
+	if revision == 0 || newest <= revision {
+		return nil
+	}
+	return &memberapi.Finding{Kind: memberapi.FindingBehind, Witness: witness, Revision: revision, NewestRevision: newest}
+}
+
+// revisionAtColdStart returns the revision with which a serving cluster has started. It is zero if a running member has not
+// taken part in that start, because clients may then have written at any time.
+func (o *Observation) revisionAtColdStart() (revision int64) {
+	for _, m := range list.Filter(o.Members, Member.IsRunning) {
+		start := m.ColdStart()
+		if start == nil {
+			return 0
+		}
+		if start.Revision > 0 && (revision == 0 || start.Revision < revision) {
+			revision = start.Revision
+		}
+	}
+	return revision
+}
+
+// Revision returns the revision of the member's data, whether or not its etcd runs. It is zero if the agent reports none.
+func (m Member) Revision() int64 {
+	switch {
+	case m.Agent != nil && m.Agent.Etcd != nil:
+		return m.Agent.Etcd.Revision
+	case m.Agent != nil && m.Agent.Database != nil:
+		return m.Agent.Database.Revision
+	default:
+		return 0
+	}
+}
+
+// HighestRevision returns the highest revision that a member of the recorded timeline can still use.
+func (c *Cluster) HighestRevision() (revision int64) {
+	for _, m := range c.Members {
+		if verdict, _ := c.DataVerdict(m); verdict == VerdictHasData {
+			revision = max(revision, m.Revision())
+		}
+	}
+	return revision
+}
+
+// highestSeenRevision returns the highest revision that the operator knows the timeline to have served.
+func (o *Observation) highestSeenRevision() int64 {
+	if rewind := o.Record.Rewind; rewind != nil && rewind.ClusterID == o.Record.ClusterID {
+		return max(o.SeenRevision, rewind.Revision)
+	}
+	return o.SeenRevision
+}
+
+// IsPlannedRestart reports whether Quorate itself has just stopped the last serving member. No other site has taken over meanwhile.
+func (c *Cluster) IsPlannedRestart() bool {
+	_, voters := c.voterReplicas()
+	return c.Record.LastStep == StepRollback || c.Record.LastStep == StepRestart && voters == 1
+}
+
+// ForksCopies reports whether the members are held only because they run on copies, and no witness has newer data.
+func (c *Cluster) ForksCopies() bool {
+	finding := c.Finding()
+	return finding.Holds() && finding.Kind == memberapi.FindingCopied && !c.AwaitsStore()
+}
