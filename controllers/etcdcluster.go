@@ -212,7 +212,7 @@ func requeueAfter(d decision.Decision, observed *observe.Result, now time.Time) 
 	return delay
 }
 
-// memberPollInterval is short while a member starts, or its clients are being moved, because the next action waits for that.
+// memberPollInterval is short while a member starts, its clients are being moved, or its writes are stopped, because the next action waits for that.
 // A start that takes long, because a large database is copied or loaded, is polled less often: the polls would take its CPU time.
 func memberPollInterval(observed *observe.Result, now time.Time) time.Duration {
 	const pollsPerAge = 40
@@ -229,7 +229,7 @@ func memberPollInterval(observed *observe.Result, now time.Time) time.Duration {
 		_, isReachable := observed.Agents[m.Name]
 		isStarting, pod := isReachable && m.Problem == nil && !m.IsHealthy(), observed.Pods[m.Name]
 		switch {
-		case m.ClientState == state.ClientsLeaving, isStarting && c.MovePhase() != "":
+		case m.ClientState == state.ClientsLeaving, m.HasStoppedWrites(), isStarting && c.MovePhase() != "":
 			return shortest
 		case isStarting && pod != nil:
 			interval = min(interval, max(shortest, now.Sub(lastStart(pod))/pollsPerAge))

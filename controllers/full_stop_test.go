@@ -29,6 +29,10 @@ func TestFullStopIsAnnounced(t *testing.T) {
 	f.mustRunAction(stop)
 	wantAnnounced(f, true)
 
+	f.setHibernated(false) // The pods still run.
+	f.mustRunAction(action.ScaleStatefulSet{From: 0, To: 3})
+	wantAnnounced(f, false)
+
 	f = newClusterFixture(t, 3, nil)
 	f.setHibernated(true)
 	f.requireTeamLabel("statefulsets", admissionv1.OperationAll)

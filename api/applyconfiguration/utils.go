@@ -114,6 +114,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.EtcdUserStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ExternalEtcd"):
 		return &apiv1alpha1.ExternalEtcdApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("HibernationStatus"):
+		return &apiv1alpha1.HibernationStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("InputHashes"):
 		return &apiv1alpha1.InputHashesApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Intent"):

@@ -146,7 +146,7 @@ const (
 	UpdatingPods Reason = "UpdatingPods"
 	// AwaitingApproval: a member must restart, and spec.update.mode is Supervised.
 	AwaitingApproval Reason = "AwaitingApproval"
-	// Hibernating: spec.hibernated is true, and the pods are stopping.
+	// Hibernating: spec.hibernated is true. Writes are stopped, the last ones are archived, and the pods stop.
 	Hibernating Reason = "Hibernating"
 	// Hibernated: spec.hibernated is true, and all pods are stopped. Volumes and certificates are kept.
 	Hibernated Reason = "Hibernated"

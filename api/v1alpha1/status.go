@@ -134,6 +134,10 @@ type EtcdClusterStatus struct {
 	// +optional
 	Move *MoveStatus `json:"move,omitempty"`
 
+	// The last revision of the current or most recent hibernation, and whether the archive has it.
+	// +optional
+	Hibernation *HibernationStatus `json:"hibernation,omitempty"`
+
 	// The copy of the database that a new member receives, or the slowest member during a restore or a move. Not set at other times.
 	// +optional
 	Progress *Progress `json:"progress,omitempty"`

@@ -15,10 +15,6 @@ import (
 )
 
 const (
-	// archiveDelay lets the archiver read the last writes if all members stop together. It polls four times a second, and needs a quorum.
-	archiveDelay = time.Second
-	// maxArchiverSilence is the age of its last status at which an archiver counts as gone.
-	maxArchiverSilence = 5 * time.Second
 	// maxDrainAge is how long after a drain the pod is assumed to be still out of the client Service.
 	maxDrainAge       = 10 * time.Second
 	drainPollInterval = 20 * time.Millisecond
@@ -41,10 +37,6 @@ func (m *Member) stop() error {
 		m.Log.Info("all members stop, so leadership and clients are not handed over")
 	} else if err := m.handOver(v.Server, startTime); err != nil {
 		return fmt.Errorf("while draining: %w", err)
-	}
-	if s := m.ArchiveStatus(); s != nil && s.AgeMillis < maxArchiverSilence.Milliseconds() {
-		v.Server.CloseClientPort()
-		time.Sleep(archiveDelay)
 	}
 	m.closeEtcd(v.Server)
 	m.Log.Info("etcd is closed", zap.Duration("took", time.Since(startTime)))

@@ -66,6 +66,8 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Duration
       default: 7d
+- name: com.github.quorate.quorate.api.v1alpha1.ArchiveEnd
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.ArchiveStatus
   map:
     fields:
@@ -1022,6 +1024,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: healthyVoters
       type:
         scalar: numeric
+    - name: hibernation
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.HibernationStatus
     - name: leader
       type:
         scalar: string
@@ -1308,6 +1313,24 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: verifyWith
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.HibernationStatus
+  map:
+    fields:
+    - name: archive
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.ArchiveEnd
+    - name: archivedRevision
+      type:
+        scalar: numeric
+    - name: clusterID
+      type:
+        scalar: string
+    - name: message
+      type:
+        scalar: string
+    - name: revision
+      type:
+        scalar: numeric
 - name: com.github.quorate.quorate.api.v1alpha1.IngressMode
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.InputHashes

@@ -3984,6 +3984,52 @@ spec:
                 x-kubernetes-validations:
                 - message: must be an integer
                   rule: type(self) == int
+              hibernation:
+                description: The last revision of the current or most recent hibernation,
+                  and whether the archive has it.
+                properties:
+                  archive:
+                    description: |-
+                      Whether the archive ends at the last write. Complete: the store has every write. Incomplete: it
+                      is not known to have them all, and `message` says why. Not set without an archive, and once
+                      `spec.hibernated` is false.
+                    enum:
+                    - Complete
+                    - Incomplete
+                    type: string
+                  archivedRevision:
+                    description: The revision up to which the archiver has confirmed
+                      that the store has the writes.
+                    format: int64
+                    maximum: 9007199254740991
+                    minimum: -9007199254740991
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  clusterID:
+                    description: The ID of the cluster at that time.
+                    maxLength: 32
+                    type: string
+                  message:
+                    description: Where the archive ends, and what it may lack. It
+                      is set together with `archive`.
+                    maxLength: 4096
+                    type: string
+                  revision:
+                    description: 'The last revision: the highest one that a member
+                      has reported before it stopped.'
+                    format: int64
+                    maximum: 9007199254740991
+                    minimum: -9007199254740991
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                required:
+                - clusterID
+                - revision
+                type: object
               leader:
                 description: Name of the leader's pod. Empty while there is no leader.
                 maxLength: 253

@@ -24,6 +24,8 @@ const (
 	// statusInterval and statusTimeout keep the status in an agent's report younger than 5 s.
 	statusInterval = time.Second
 	statusTimeout  = 3 * time.Second
+	// finalStatusInterval applies while writes are stopped, because the members then wait for the status.
+	finalStatusInterval = 100 * time.Millisecond
 )
 
 // Options configures an archiver. Its functions are called again and again, so that renewed Secrets take effect.
@@ -75,6 +77,8 @@ type archiver struct {
 	Options
 	// polled wakes the writer.
 	polled chan struct{}
+	// writesStopped wakes the inspector, so that the last status is not outdated.
+	writesStopped chan struct{}
 
 	mu                  sync.Mutex
 	buffer              buffer
@@ -88,7 +92,10 @@ type archiver struct {
 // Run archives until ctx is done, and then stores the latest writes. It retries every failure except ArchiveRefused by all
 // members, because no agent can then report that.
 func Run(ctx context.Context, o Options) error {
-	a := &archiver{Options: o, polled: make(chan struct{}, 1), members: newMembers(o.Members), status: memberapi.ArchiveStatus{Archiver: o.ID}}
+	a := &archiver{
+		Options: o, polled: make(chan struct{}, 1), writesStopped: make(chan struct{}, 1),
+		members: newMembers(o.Members), status: memberapi.ArchiveStatus{Archiver: o.ID},
+	}
 	var reporters sync.WaitGroup
 	defer reporters.Wait()
 	work, abort := context.WithCancel(context.WithoutCancel(ctx))
@@ -143,14 +150,33 @@ func (a *archiver) currentStatus(now time.Time) memberapi.ArchiveStatus {
 func (a *archiver) reportTo(ctx context.Context, m *member) {
 	var c connection
 	defer c.close()
-	for ; ctx.Err() == nil; sleep(ctx, statusInterval) {
+	for ctx.Err() == nil {
 		var source memberapi.ArchiveSource
 		_ = c.call(ctx, a.Connect, m.host, statusTimeout, func(ctx context.Context, agent Agent) (err error) { // The poller logs failures.
 			source, err = agent.SendArchiveStatus(ctx, a.currentStatus(time.Now()))
 			return err
 		})
-		a.withLock(func() { m.source = source })
+		a.recordSource(m, source)
+
+		if source.WritesStopped {
+			sleep(ctx, finalStatusInterval)
+		} else {
+			sleep(ctx, statusInterval)
+		}
 	}
+}
+
+func (a *archiver) recordSource(m *member, source memberapi.ArchiveSource) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+
+	if source.WritesStopped && !a.members.haveStoppedWrites() {
+		select {
+		case a.writesStopped <- struct{}{}:
+		default:
+		}
+	}
+	m.source = source
 }
 
 // failureLog logs a failure when its reason changes, and otherwise once a minute.

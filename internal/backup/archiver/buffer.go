@@ -96,17 +96,18 @@ func (b *buffer) isDue(interval time.Duration, now time.Time) bool {
 	return b.hasGap || b.size >= segmentBytes || now.Sub(b.cutAt) >= interval
 }
 
-// cutSegment is a segment, and the value of completeAfter once it is stored.
+// cutSegment is a segment, and the values of completeAfter and auth once it is stored.
 type cutSegment struct {
 	archive.Segment
 	completeAfter int64
+	auth          string
 }
 
 // cut empties the buffer. The name of the result lacks cluster and schedule. ok is false if there is nothing to store.
 func (b *buffer) cut(now time.Time) (s cutSegment, ok bool) {
 	// Before the first answer with users and roles, marks alone would claim that these are unchanged.
 	if ok = b.size > 0 || b.auth != "" && b.marks.countUpTo(b.last) > 0; ok {
-		s.Marks, s.Content, s.completeAfter = b.marks.take(b.last), slices.Concat(b.batches...), b.completeAfter
+		s.Marks, s.Content, s.completeAfter, s.auth = b.marks.take(b.last), slices.Concat(b.batches...), b.completeAfter, b.auth
 		if len(s.Marks) > 0 {
 			b.previous.UnixMilli = s.Marks[len(s.Marks)-1].UnixMilli
 		}

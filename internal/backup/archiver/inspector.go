@@ -36,8 +36,14 @@ type inspector struct {
 func (i *inspector) run(ctx context.Context) {
 	defer i.closeStore()
 	i.startedAt, i.ends = time.Now().Add(maxSkew), map[string]backupformat.SegmentName{}
-	for ; ctx.Err() == nil; sleep(ctx, cmp.Or(i.InspectInterval, memberapi.ArchiveInspectInterval)) {
+	for ctx.Err() == nil {
 		i.retry(ctx, func(keys Keys) error { return i.inspect(ctx, keys) })
+
+		select {
+		case <-ctx.Done():
+		case <-i.writesStopped:
+		case <-time.After(cmp.Or(i.InspectInterval, memberapi.ArchiveInspectInterval)):
+		}
 	}
 }
 

@@ -1,8 +1,6 @@
 package archiver
 
 import (
-	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -90,33 +88,5 @@ func TestOtherTimeline(t *testing.T) {
 	f.awaitStatus("the other timeline", func(s memberapi.ArchiveStatus) bool { return s.OtherTimeline == other })
 	if listed := f.reads.Load(); listed >= 2*segments {
 		t.Errorf("%d segments were listed, of %d", listed, segments)
-	}
-}
-
-// TestHibernation stops all members at once while a client writes.
-func TestHibernation(t *testing.T) {
-	skipIfShort(t)
-	f := newFixture(t, 3)
-	f.options.Interval = time.Hour
-	stop := f.startWithBase()
-	var acknowledged atomic.Int64
-	go func() {
-		for {
-			response, err := f.Etcd.Put(t.Context(), "/last", "")
-			if err != nil {
-				return
-			}
-			acknowledged.Store(response.Header.Revision)
-		}
-	}()
-	f.await("writes", func() bool { return acknowledged.Load() > 10 })
-	var members sync.WaitGroup
-	for _, m := range f.Members {
-		members.Go(m.Stop)
-	}
-	members.Wait()
-	stop()
-	if got, want := f.segments().LastRevision(), acknowledged.Load(); got < want {
-		t.Errorf("the archive ends at revision %d, and the last write has %d", got, want)
 	}
 }

@@ -64,6 +64,11 @@ func (ms *members) choose(now time.Time) *member {
 	})
 }
 
+// haveStoppedWrites reports whether the members are about to stop, and wait for the last segment.
+func (ms *members) haveStoppedWrites() bool {
+	return slices.ContainsFunc(ms.all, func(m *member) bool { return m.source.WritesStopped })
+}
+
 func (m *member) preference() int {
 	switch {
 	case !m.source.Ready:

@@ -70,7 +70,9 @@ func (w *writer) run(ctx context.Context) {
 		var ok, hasJustDiverged bool
 		w.withLock(func() {
 			now := time.Now()
-			if hasJustDiverged = !hasDiverged && w.members.choose(now) == nil; !isPolling || hasJustDiverged || w.buffer.isDue(w.Interval, now) {
+			hasJustDiverged = !hasDiverged && w.members.choose(now) == nil
+			isAwaited := w.members.haveStoppedWrites() && w.buffer.size > 0
+			if !isPolling || hasJustDiverged || isAwaited || w.buffer.isDue(w.Interval, now) {
 				segment, ok = w.buffer.cut(now)
 			}
 		})
@@ -91,7 +93,7 @@ func (w *writer) recordDivergence(ctx context.Context) {
 		return
 	}
 	var s cutSegment
-	w.withLock(func() { s.completeAfter = w.buffer.completeAfter })
+	w.withLock(func() { s.completeAfter, s.auth = w.buffer.completeAfter, w.status.Auth })
 	s.Name = backupformat.SegmentName{After: w.previous.Last, Last: w.previous.Last, Time: w.previous.Time.Add(time.Millisecond)}
 	s.Marks, s.Diverged = []records.Mark{{Revision: s.Name.Last, UnixMilli: s.Name.Time.UnixMilli()}}, true
 	w.write(ctx, s)
@@ -109,6 +111,7 @@ func (w *writer) write(ctx context.Context, s cutSegment) {
 		w.previous = s.Name
 		w.withLock(func() {
 			w.status.Revision, w.status.UnixMilli, w.status.CompleteAfter = s.Name.Last, s.Name.Time.UnixMilli(), max(s.completeAfter, w.lost.Last)
+			w.status.Auth = s.auth
 		})
 	}
 }

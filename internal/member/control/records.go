@@ -21,6 +21,9 @@ const recordsTimeout = 30 * time.Second
 // archiveReasonPattern admits only what can be the reason of a condition.
 var archiveReasonPattern = regexp.MustCompile(`^[A-Za-z]{0,64}$`)
 
+// checksumPattern admits a records.AuthChecksum, or none.
+var checksumPattern = regexp.MustCompile(`^[0-9a-f]{0,64}$`)
+
 // newRecordsHandler serves records to one reader at a time. Reading is no Task, so it never delays a stop or the operator.
 func (h *Handler) newRecordsHandler() http.HandlerFunc {
 	slot := make(chan struct{}, 1)
@@ -91,7 +94,7 @@ type receivedStatus struct {
 func (h *Handler) receiveArchiveStatus(w http.ResponseWriter, text string) {
 	var s memberapi.ArchiveStatus
 	if json.Unmarshal([]byte(text), &s) != nil || len(s.Archiver) > memberapi.MaxArchiverIDBytes || s.Archiver != bounds.SanitizeText(s.Archiver) ||
-		!archiveReasonPattern.MatchString(s.Reason) || min(s.Revision, s.UnixMilli, s.CompleteAfter, s.GapUnixMilli) < 0 {
+		!archiveReasonPattern.MatchString(s.Reason) || !checksumPattern.MatchString(s.Auth) || min(s.Revision, s.UnixMilli, s.CompleteAfter, s.GapUnixMilli) < 0 {
 		writeJSON(w, http.StatusBadRequest, memberapi.Refuse("", "The status of the archiver is malformed."))
 		return
 	}
@@ -99,6 +102,7 @@ func (h *Handler) receiveArchiveStatus(w http.ResponseWriter, text string) {
 	var source memberapi.ArchiveSource
 	if v := h.View(); v.Server != nil {
 		source = memberapi.ArchiveSource{Ready: v.NotReadyMessage() == "", Leader: etcd.MemberID(v.Server.Server.Leader()) == v.Server.ID()}
+		source.WritesStopped = v.Server.WriteStop().RemainingMillis > 0
 	}
 	writeJSON(w, http.StatusOK, source)
 }

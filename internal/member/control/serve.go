@@ -27,6 +27,7 @@ func (h *Handler) HTTPHandler() http.Handler {
 	mux.HandleFunc("POST "+memberapi.PathLeave, serveTask(h, h.leave))
 	mux.HandleFunc("POST "+memberapi.PathDrain, serveTask(h, h.drain))
 	mux.HandleFunc("POST "+memberapi.PathFullStop, serveTask(h, h.announceFullStop))
+	mux.HandleFunc("POST "+memberapi.PathStopWrites, serveTask(h, h.stopWrites))
 	mux.HandleFunc("POST "+memberapi.PathPrepare, serveTask(h, h.prepareUpgrade))
 	mux.HandleFunc("POST "+memberapi.PathDefragment, serveTask(h, h.defragment))
 	mux.HandleFunc("POST "+memberapi.PathCompare, serveTask(h, h.startComparison))

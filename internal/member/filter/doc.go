@@ -4,8 +4,8 @@
 // Three steps cannot be entries of that list:
 //
 //   - screen (admission.go) finds the caller from the headers, and charges it before the body is read.
-//   - forward (filter.go) holds a proposal while the leadership moves (proposal_hold.go), checks the caller again after all waits,
-//     and repeats what etcd refuses because another user has changed.
+//   - forward (filter.go) holds a proposal while the leadership moves (proposal_hold.go), refuses it before all members stop
+//     (write_stop.go), checks the caller again after all waits, and repeats what etcd refuses because another user has changed.
 //   - stream.go ends an open stream once its user has lost access.
 //
 // After a change of a user, the filter makes etcd 3.5 commit its database (etcd_defects.go).

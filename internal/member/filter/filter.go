@@ -61,6 +61,8 @@ type Filter struct {
 	inFlight *semaphore.Weighted // bytes of large writes
 
 	proposals *semaphore.Weighted // see allProposals
+	// writesResumeAt is the end of the latest stop of writes, or nil.
+	writesResumeAt atomic.Pointer[time.Time]
 
 	requestNanos atomic.Int64 // see RequestTime
 
@@ -163,6 +165,9 @@ func (f *Filter) forward(r *request, next grpc.UnaryHandler) (any, error) {
 			return nil, err
 		}
 		defer f.endProposal()
+		if err := f.checkWriteStop(r); err != nil {
+			return nil, err
+		}
 	}
 	r.startExpiry()
 	for attempt := 1; ; attempt++ {

@@ -20,6 +20,8 @@ type ArchiveStatus struct {
 	// Revision and UnixMilli are the end of the last segment that this archiver has stored and read back, or 0.
 	Revision  int64 `json:"revision,omitempty"`
 	UnixMilli int64 `json:"unixMilli,omitempty"`
+	// Auth is the records.AuthChecksum of the users and roles at that end. An earlier release leaves it empty.
+	Auth string `json:"auth,omitempty"`
 	// CompleteAfter is the revision after which the archive has no gap. A base needs at least this revision.
 	CompleteAfter int64 `json:"completeAfter,omitempty"`
 	// GapUnixMilli is when this archiver last found that a compaction had passed it, or that a revision was too large.

@@ -29,6 +29,8 @@ type RecordsRequest struct {
 type ArchiveSource struct {
 	Ready  bool `json:"ready,omitempty"`
 	Leader bool `json:"leader,omitempty"`
+	// WritesStopped is true if all members are about to stop, and wait for the last segment.
+	WritesStopped bool `json:"writesStopped,omitempty"`
 }
 
 // Reasons for refusing a RecordsRequest. They never appear in a report.

@@ -220,4 +220,6 @@ type Etcd struct {
 	// Drained is the DrainID of the last drain. It points to an empty string if this server was never drained. Nil
 	// means unknown.
 	Drained *string `json:"drained,omitempty"`
+	// WriteStop is nil if the agent does not know PathStopWrites.
+	WriteStop *WriteStop `json:"writeStop,omitempty"`
 }

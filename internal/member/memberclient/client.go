@@ -110,6 +110,11 @@ func (c *Client) AnnounceFullStop(ctx context.Context, req memberapi.FullStopReq
 	return c.call(ctx, http.MethodPost, memberapi.PathFullStop, req)
 }
 
+// StopWrites asks the member to refuse writes for some time, or to accept them again.
+func (c *Client) StopWrites(ctx context.Context, req memberapi.StopWritesRequest) (memberapi.Report, error) {
+	return c.call(ctx, http.MethodPost, memberapi.PathStopWrites, req)
+}
+
 // Prepare asks the member to prepare for a change to another etcd release line.
 func (c *Client) Prepare(ctx context.Context, req memberapi.PrepareRequest) (memberapi.Report, error) {
 	return c.call(ctx, http.MethodPost, memberapi.PathPrepare, req)

@@ -41,6 +41,8 @@ type Server struct {
 	startGate  atomic.Pointer[startGate] // nil if etcd has started without a gate
 	fence      fenceState
 
+	writeStop writeStop
+
 	transferPostponedAt atomic.Pointer[time.Time] // see awaitConnectedVoters
 
 	disk        stallDetector
@@ -188,16 +190,13 @@ func (s *Server) sleep(ctx context.Context, d time.Duration) bool {
 // closeGrace is how long a closing etcd waits for requests in progress. Without a quorum they would take seven seconds.
 const closeGrace = 500 * time.Millisecond
 
-// CloseClientPort ends all requests of clients. etcd keeps serving its peers and the agent.
-func (s *Server) CloseClientPort() { s.Clients.shutdown(closeGrace) }
-
 // Stop closes the client port and then etcd, without a transfer of the leadership. It must be called only once.
 func (s *Server) Stop() {
 	close(s.Stopped)
 	waitAtMost(s.monitor.done, closeGrace)
 	s.database.close()
 	s.Scanner.Close()
-	s.CloseClientPort()
+	s.Clients.shutdown(closeGrace)
 	s.Server.HardStop() // Close would wait up to seven seconds for a successor, which may have stopped too.
 	s.Close()
 }

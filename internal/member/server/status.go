@@ -39,6 +39,7 @@ func (s *Server) Status(ready bool) *memberapi.Etcd {
 		Ready:        ready,
 		Voters:       len(s.Members().Voters()),
 		Drained:      &drainID,
+		WriteStop:    new(s.WriteStop()),
 	}
 	status.Hashes, status.Comparing = s.Scanner.ReportHashes(facts.backend, facts.revision, facts.hashes)
 	status.Sending, status.Receiving = s.Clients.snapshotReads.transfer.Load(), s.incoming.transfer.Load()

@@ -46,6 +46,10 @@ var handlers = []actionHandler{
 	handler((*Actor).recordFinding),
 	handler((*Actor).admitClients),
 
+	// action/full_stop.go
+	handler((*Actor).stopWrites),
+	handler((*Actor).resumeWrites),
+
 	// action/maintenance.go
 	handler((*Actor).compact),
 	handler((*Actor).defragment),

@@ -4,20 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/lib/bounds"
-	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/names"
-	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/member/memberclient"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -38,28 +31,17 @@ func (a *Actor) scaleStatefulSet(ctx context.Context, s *Scope, step action.Scal
 	if have := ptr.Deref(live.Spec.Replicas, 1); int(have) != step.From {
 		return fmt.Errorf("StatefulSet %s runs %d pods, not %d", live.Name, have, step.From)
 	}
-	if step.To == 0 {
+	switch {
+	case step.To == 0:
 		a.announceFullStop(ctx, s, fullStopValidity)
+	case step.From == 0: // Kubernetes may not have stopped the pods yet, and now will not.
+		a.announceFullStop(ctx, s, 0)
 	}
 	err = a.applyIfUnchanged(ctx, s, live, resource.WithReplicas(want, int32(step.To))) //nolint:gosec // at most 32
 	if step.To == 0 && err != nil {
 		a.announceFullStop(ctx, s, 0)
 	}
 	return s.denialAsOverride(want, err)
-}
-
-// fullStopValidity is the time for the StatefulSet controller and the kubelets to stop the pods.
-const fullStopValidity = 15 * time.Second
-
-// announceFullStop tells the agents that all members stop within validity, or withdraws that with 0. Errors are ignored, because
-// a member that misses the announcement only stops more slowly.
-func (a *Actor) announceFullStop(ctx context.Context, s *Scope, validity time.Duration) {
-	ctx, cancel := context.WithTimeout(ctx, bounds.AgentReadTimeout)
-	defer cancel()
-	_ = a.forEachAgent(s, slices.Collect(maps.Keys(s.Agents)), func(c *memberclient.Client, _ etcd.MemberName) error {
-		_, err := c.AnnounceFullStop(ctx, memberapi.FullStopRequest{ValidForMillis: validity.Milliseconds()})
-		return err
-	})
 }
 
 // desiredStatefulSet returns the StatefulSet among the desired objects, or nil.

@@ -21,6 +21,7 @@ func (o *Observer) observeArchiving(ctx context.Context, c *v1alpha1.EtcdCluster
 	schedules, err := o.ListSchedulesOf(ctx, client.ObjectKeyFromObject(c))
 	s := FindArchivingSchedule(schedules)
 	res.archived = s != nil && !s.Spec.Suspend
+	res.Observation.Archived = res.archived
 	return err
 }
 

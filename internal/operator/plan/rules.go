@@ -52,6 +52,8 @@ var preconditionRules = []rule{
 	{"askStore", coldstart.AskStore},
 	// Stop here while spec.paused is true.
 	{"stopIfPaused", objects.StopIfPaused},
+	// Let clients write again if a hibernation or a restore has stopped their writes, and the members do not stop after all.
+	{"resumeWrites", lifecycle.ResumeWrites},
 	// Compact the history before it fills the database. Clients keep writing while any later rule is blocked.
 	{"compactHistory", maintenance.CompactHistory},
 	// Start no pod with an etcd version that Quorate does not support.

@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// HibernateOrWake stops all pods at once for spec.hibernated, and keeps all other objects. Waking starts one pod for
+// HibernateOrWake stops the writes and then all pods for spec.hibernated, and keeps all other objects. Waking starts one pod for
 // each volume, even if spec.replicas has changed, because the cluster needs its quorum before it can scale.
 func HibernateOrWake(c *state.Cluster) *decision.Decision {
 	if c.StatefulSetReplicas == state.NoStatefulSet {
@@ -28,14 +28,24 @@ func HibernateOrWake(c *state.Cluster) *decision.Decision {
 	if c.IsHibernationDelayed() {
 		return nil
 	}
+
+	archiveEnd := message.New(c.Hibernation().Archive.Message)
 	if c.StatefulSetReplicas > 0 {
+		if d := awaitLastWrite(c, reason.Hibernating); d != nil {
+			return d
+		}
 		return decision.Act(action.ScaleStatefulSet{From: c.StatefulSetReplicas, To: 0}, reason.Hibernating,
-			"spec.hibernated is true: stopping all pods. Volumes and certificates are kept.")
+			"spec.hibernated is true: stopping all pods. Volumes and certificates are kept.").Join(archiveEnd)
+	}
+
+	if d := stopWrites(c, reason.Hibernating); d != nil { // A kubelet may be slow to stop its pod.
+		return d
 	}
 	if running := c.MembersWithPods(); len(running) > 0 {
 		return decision.AwaitPodTermination(running, reason.Hibernating, fmt.Sprintf("Waiting for the pods of %s to stop.", list.Join(state.MemberNames(running))))
 	}
-	m := message.New("All pods are stopped, because spec.hibernated is true. Volumes and certificates are kept", advice.Wake)
+
+	m := message.New("All pods are stopped, because spec.hibernated is true. Volumes and certificates are kept", advice.Wake).Join(archiveEnd)
 	switch record := c.Record.Restore; {
 	case c.WasFormed() && !slices.ContainsFunc(c.Members, state.HasPVC):
 		m = message.New("All pods are stopped, and all PVCs were deleted. Unless you still have the volumes, the cluster needs a restore after it wakes",

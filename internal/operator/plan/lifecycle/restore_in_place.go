@@ -122,6 +122,11 @@ func stopForRestore(c *state.Cluster, record *state.RestoreRecord) *decision.Dec
 		if checkPodsReachable(c) != nil {
 			return nil // A node has failed since the restore started. Later rules keep managing the cluster.
 		}
+		if c.IsArchiveExpected() { // The archive keeps the data that the restore replaces.
+			if d := awaitLastWrite(c, reason.StoppingForRestore); d != nil {
+				return d
+			}
+		}
 		return decision.Act(action.ScaleStatefulSet{From: c.StatefulSetReplicas, To: 0}, reason.StoppingForRestore,
 			fmt.Sprintf("EtcdRestore %q stops all members to replace their data. The old volumes are kept.", record.Name))
 	}

@@ -25,6 +25,7 @@ type Story struct {
 	restore        restoreOverlay
 	move           moveOverlay
 	store          storeOverlay
+	fullStop       fullStopOverlay
 	rotation       state.Rotation
 	history        state.History
 	requestCount   int
@@ -115,6 +116,7 @@ func (s *Story) Do(a action.Action, recipients ...string) {
 	s.applyToRequests(a)
 	s.applyToImage(a)
 	s.applyToStore(a)
+	s.applyToFullStop(a)
 	if s.isModeled(a) {
 		before, o := s.model.nodes, s.model.newOperation(a, true)
 		if recipients != nil {

@@ -66,6 +66,7 @@ func (s *Story) Observe() state.Observation {
 	s.etcd.urls.applyTo(&o)
 	s.overlayRewind(&o)
 	s.overlayMove(&o)
+	s.overlayFullStop(&o)
 	o.Record.OutvotedMembers = overlay.Record.OutvotedMembers
 	overlay.Record.OutvotedMembers = o.OutvotedMembers() // Each reconcile stores this in the status.
 	s.overlayStore(&o)

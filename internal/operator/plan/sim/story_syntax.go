@@ -18,7 +18,7 @@ import (
 // unknown keyword or an invalid value.
 //
 //	member demo-0 key=value ...              see podKeywords and volumeKeywords
-//	cluster key=value ...                    see clusterKeywords; likewise etcd, certificates, rotation, origin, restore, auth, request, image, move
+//	cluster key=value ...                    see clusterKeywords; likewise etcd, certificates, rotation, origin, restore, auth, request, image, move, stop
 //	store revision=120 successor=b2 ...      see storeKeywords
 //	object StatefulSet/demo Drifted "image"
 //	validation Failed "heartbeat must be positive" | Unschedulable:"no node"
@@ -36,7 +36,7 @@ func (s *Story) ApplyLine(line string) error {
 	if subjectKeywords, ok := map[string]func() keywords{
 		"cluster": s.clusterKeywords, "etcd": s.etcdKeywords, "certificates": s.certificateKeywords, "image": s.imageKeywords, "move": s.moveKeywords,
 		"rotation": s.rotationKeywords, "origin": s.originKeywords, "restore": s.restoreKeywords, "auth": s.authKeywords, "request": s.requestKeywords,
-		"store": s.storeKeywords,
+		"store": s.storeKeywords, "stop": s.stopKeywords,
 	}[subject]; ok {
 		return subjectKeywords().applyArgs(args)
 	}

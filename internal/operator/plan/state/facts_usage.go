@@ -56,12 +56,7 @@ const maxArchiverSilenceMillis = 3600_000
 // ArchivedRevision returns the revision beyond which a compaction may leave a gap in the archive. It returns false
 // without an archiver, or if the given compaction has already passed it. So a removed archiver delays one compaction.
 func (o *Observation) ArchivedRevision(compacted int64) (int64, bool) {
-	var latest *memberapi.ArchiveStatus
-	for i := range o.Members {
-		if agent := o.Members[i].Agent; agent != nil && agent.Archive != nil && (latest == nil || agent.Archive.AgeMillis < latest.AgeMillis) {
-			latest = agent.Archive
-		}
-	}
+	latest := o.latestArchiveStatus()
 	switch {
 	case latest == nil:
 		return 0, false

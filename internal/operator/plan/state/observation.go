@@ -24,6 +24,8 @@ type Observation struct {
 	Certificates Certificates
 	// ExpiringClients has one entry for each user, ordered by expiry.
 	ExpiringClients []ExpiringClient
+	// Archived is true if a schedule that is not suspended archives the cluster.
+	Archived bool
 	// Auth is the state of authentication and users.
 	Auth Auth
 	// Members is indexed by ordinal, without gaps. It covers every ordinal that appears in the StatefulSet, the spec,

@@ -28,6 +28,8 @@ type Record struct {
 	Fence etcd.Fence
 	// CompletedRotation is the value of the annotation etcd.quorate.dev/rotate-ca for which the CAs were last replaced.
 	CompletedRotation string
+	// Hibernation is the result of Cluster.Hibernation in the previous reconcile. It is zero if the cluster was never hibernated.
+	Hibernation Hibernation
 	// Request is the request that is in progress, or else the last one.
 	Request RequestRecord
 	// Epoch numbers the set of volumes that the cluster uses, starting at 1.

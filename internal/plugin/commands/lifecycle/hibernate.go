@@ -22,7 +22,10 @@ func NewHibernateCommand(sess *session.Session) *cobra.Command {
 		Use:   "hibernate [NAME]",
 		Short: "Stop all members and keep the data",
 		Long: `Stop all members of a cluster at once. Its volumes, certificates and Services are kept, and ` + "`wake`" + ` starts the same
-cluster again. The cluster is unavailable to clients until then.`,
+cluster again. The cluster is unavailable to clients until then.
+
+Writes stop first, and the pods stop once the archive has the last one, or after at most 30 seconds. The command prints
+the last revision, and a warning if the store may lack writes.`,
 		Args:              session.MaxArgs(1),
 		ValidArgsFunction: sess.CompleteWith(sess.ClusterNames),
 		RunE: sess.RunEWithCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
@@ -33,12 +36,30 @@ cluster again. The cluster is unavailable to clients until then.`,
 			if proceed, err := sess.Confirm(ctx, confirmation, description); !proceed {
 				return err
 			}
-			return setHibernated(ctx, sess, c, w, true)
+			if err := setHibernated(ctx, sess, c, w, true); err != nil {
+				return err
+			}
+			printLastRevision(sess, c)
+			return nil
 		}),
 	}
 	confirmation.AddFlags(cmd.Flags())
 	w.AddFlags(cmd.Flags())
 	return cmd
+}
+
+// printLastRevision prints the result of a complete hibernation. It prints nothing if the command has not waited for it.
+func printLastRevision(sess *session.Session, c *v1alpha1.EtcdCluster) {
+	isComplete, _ := isHibernationApplied(c, true)
+	switch h := c.Status.Hibernation; {
+	case !isComplete || h == nil:
+	case h.Archive == v1alpha1.ArchiveComplete:
+		sess.PrintLinef(sess.Out, "%s is hibernated at revision %d. The store has every write.", c.Name, h.Revision)
+	case h.Archive == v1alpha1.ArchiveIncomplete:
+		sess.PrintLinef(sess.ErrOut, "Warning: %s Only the volumes of %s are sure to have all writes.", h.Message, c.Name)
+	case h.Revision > 0:
+		sess.PrintLinef(sess.Out, "%s is hibernated at revision %d. No archive has stored its last writes.", c.Name, h.Revision)
+	}
 }
 
 // setHibernated sets spec.hibernated and waits until the operator has applied it.

@@ -3,6 +3,10 @@ package lifecycle
 import (
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
@@ -22,4 +26,24 @@ func TestHibernationReverted(t *testing.T) {
 	plugintest.RequireExitCode(t, etcdcluster.CheckActive(c), exit.Stalled, "kubectl quorate wake demo")
 	c.Spec.Hibernated, c.Spec.Paused = false, true
 	plugintest.RequireExitCode(t, etcdcluster.CheckActive(c), exit.Stalled, "spec.paused", "patch etcdcluster.etcd.quorate.dev demo")
+}
+
+// TestHibernatePrintsLastRevision verifies that the command says whether the store has the last write.
+func TestHibernatePrintsLastRevision(t *testing.T) {
+	const missing = "The store may lack the writes after revision 5."
+	for want, result := range map[string]v1alpha1.HibernationStatus{
+		"at revision 7. The store has every write": {Revision: 7, Archive: v1alpha1.ArchiveComplete},
+		"at revision 7. No archive has stored":     {Revision: 7},
+		"Warning: " + missing:                      {Revision: 7, Archive: v1alpha1.ArchiveIncomplete, Message: missing},
+	} {
+		c := plugintest.NewCluster("")
+		c.Spec.Hibernated, c.Status.Hibernation = true, &result
+		c.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, string(reason.Hibernated), "")}
+		c.Status.Conditions[0].ObservedGeneration = c.Generation
+
+		sess := plugintest.NewSession(t, nil, c)
+		sess.ErrOut = sess.Out
+		printLastRevision(sess, c)
+		plugintest.RequireOutput(t, sess, want)
+	}
 }
