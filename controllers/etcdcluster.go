@@ -144,7 +144,7 @@ func (r *EtcdClusterReconciler) performAction(ctx context.Context, cluster *v1al
 	}
 	text := printFor(cluster, d.Message)
 	log.FromContext(ctx).Info(text, "rule", d.Rule, "action", action.Describe(d.Action).String(), "reason", d.Reason)
-	r.recordEvent(cluster, actionTargetPod(observed, d), false, string(d.Reason), action.Describe(d.Action).Name, text)
+	r.recordEvent(cluster, actionTargetPod(observed, d), d.IsWarning, string(d.Reason), action.Describe(d.Action).Name, text)
 	return nil
 }
 

@@ -65,6 +65,9 @@ const (
 	// RestoreFailed: a backup cannot be restored: it is damaged, cannot be decrypted or read, competes with
 	// another timeline, or does not fit on the volumes. The current data was not changed.
 	RestoreFailed Reason = "RestoreFailed"
+	// OrphanedBackupsFound: a new cluster does not start empty, because its store has backups with its name in a namespace
+	// that has no such cluster. They may be its data from before a disaster.
+	OrphanedBackupsFound Reason = "OrphanedBackupsFound"
 	// BackupMissing: the EtcdBackup to restore does not exist, or is not complete. On BackupHealthy: the last
 	// verified backup is missing in the store.
 	BackupMissing Reason = "BackupMissing"

@@ -199,7 +199,7 @@ type Update struct {
 // Bootstrap specifies the source of a new cluster's initial data.
 //
 // +kubebuilder:validation:XValidation:rule=`has(self.restore) != has(self.from)`,message="spec.bootstrap must have either restore or from; to start empty, remove spec.bootstrap"
-// +kubebuilder:validation:XValidation:rule=`!has(self.ifNoBackup) || self.ifNoBackup != 'StartEmpty' || !has(self.restore) || !(has(self.restore.backupName) || has(self.restore.storedName) || has(self.restore.file))`,message="ifNoBackup: StartEmpty cannot be combined with backupName, storedName or file, because a backup that is named must exist; remove ifNoBackup"
+// +kubebuilder:validation:XValidation:rule=`!has(self.ifNoBackup) || self.ifNoBackup == 'Fail' || !has(self.restore) || !(has(self.restore.backupName) || has(self.restore.storedName) || has(self.restore.file))`,message="ifNoBackup: StartEmpty cannot be combined with backupName, storedName or file, because a backup that is named must exist; remove ifNoBackup"
 type Bootstrap struct {
 	// Start the cluster from a backup; `{}` is its newest one in `spec.storeName`.
 	// A Job delivers the data to the members before any of
@@ -222,7 +222,8 @@ type Bootstrap struct {
 	Job *JobTemplate `json:"job,omitempty"`
 
 	// What to do if the store answers that it has no backup of the cluster. With StartEmpty,
-	// the same manifest serves the first day and a disaster. A store that is down, refuses access or
+	// the same manifest serves the first day and a disaster. It asks if the store has backups with this name
+	// whose cluster does not exist; StartEmptyWithoutAsking never asks. A store that is down, refuses access or
 	// does not exist never counts as empty. Default: Fail.
 	// +optional
 	IfNoBackup NoBackupPolicy `json:"ifNoBackup,omitempty"`
@@ -235,15 +236,22 @@ type Bootstrap struct {
 }
 
 // NoBackupPolicy is what a new cluster does if its store has no backup of it.
-// +kubebuilder:validation:Enum=Fail;StartEmpty
+// +kubebuilder:validation:Enum=Fail;StartEmpty;StartEmptyWithoutAsking
 type NoBackupPolicy string
 
 const (
 	// NoBackupFail starts no member, and reports the cluster as Stalled.
 	NoBackupFail NoBackupPolicy = "Fail"
-	// NoBackupStartEmpty forms an empty cluster.
+	// NoBackupStartEmpty forms an empty cluster, unless the store has backups with its name in a namespace without such a cluster.
 	NoBackupStartEmpty NoBackupPolicy = "StartEmpty"
+	// NoBackupStartEmptyWithoutAsking forms an empty cluster, whatever other namespaces have in the store.
+	NoBackupStartEmptyWithoutAsking NoBackupPolicy = "StartEmptyWithoutAsking"
 )
+
+// AllowsEmptyStart reports whether a cluster with this policy may start without a backup.
+func (p NoBackupPolicy) AllowsEmptyStart() bool {
+	return p == NoBackupStartEmpty || p == NoBackupStartEmptyWithoutAsking
+}
 
 // BackupSelector specifies the backup to restore. Without any field, that is the newest backup
 // of this cluster in its store, and all later writes in its archive.

@@ -108,10 +108,19 @@ func (o *operation) send(ctx context.Context, reader job.Reader) error {
 		return o.keptFile().Send(ctx, o.Selection.SHA256, targets)
 	}
 	fetched, err := reader.Send(ctx, o.Selection, targets)
-	if o.result.StoreEmpty = o.Send.AllowEmpty && errors.Is(err, job.ErrStoreEmpty); o.result.StoreEmpty {
-		return nil
+	if o.Send.AllowEmpty && errors.Is(err, job.ErrStoreEmpty) {
+		return o.recordEmptyStore(ctx, reader)
 	}
 	return o.recordFetched(reader.Store, fetched, err)
+}
+
+// recordEmptyStore reports that the store has no backup of the cluster, unless the search for look-alikes fails.
+func (o *operation) recordEmptyStore(ctx context.Context, reader job.Reader) (err error) {
+	if o.Send.FindLookAlikes {
+		o.result.LookAlikes, err = reader.FindLookAlikes(ctx, o.Selection)
+	}
+	o.result.StoreEmpty = err == nil
+	return err
 }
 
 func (o *operation) isMove() bool { return o.Send != nil && o.Send.Fence != 0 }

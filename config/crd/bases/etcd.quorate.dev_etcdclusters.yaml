@@ -168,11 +168,13 @@ spec:
                   ifNoBackup:
                     description: |-
                       What to do if the store answers that it has no backup of the cluster. With StartEmpty,
-                      the same manifest serves the first day and a disaster. A store that is down, refuses access or
+                      the same manifest serves the first day and a disaster. It asks if the store has backups with this name
+                      whose cluster does not exist; StartEmptyWithoutAsking never asks. A store that is down, refuses access or
                       does not exist never counts as empty. Default: Fail.
                     enum:
                     - Fail
                     - StartEmpty
+                    - StartEmptyWithoutAsking
                     type: string
                   job:
                     description: |-
@@ -1150,8 +1152,8 @@ spec:
                 - message: 'ifNoBackup: StartEmpty cannot be combined with backupName,
                     storedName or file, because a backup that is named must exist;
                     remove ifNoBackup'
-                  rule: '!has(self.ifNoBackup) || self.ifNoBackup != ''StartEmpty''
-                    || !has(self.restore) || !(has(self.restore.backupName) || has(self.restore.storedName)
+                  rule: '!has(self.ifNoBackup) || self.ifNoBackup == ''Fail'' || !has(self.restore)
+                    || !(has(self.restore.backupName) || has(self.restore.storedName)
                     || has(self.restore.file))'
               commonMetadata:
                 description: |-

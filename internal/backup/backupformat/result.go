@@ -33,6 +33,8 @@ type Result struct {
 	Location string `json:"location,omitempty"`
 	// StoreEmpty is true if Send was allowed to find no backup of the cluster, and the store has none.
 	StoreEmpty bool `json:"storeEmpty,omitempty"`
+	// LookAlikes is set only with StoreEmpty.
+	LookAlikes LookAlikes `json:"lookAlikes,omitzero"`
 	// Existing is true if an earlier attempt had already completed the backup.
 	Existing bool `json:"existing,omitempty"`
 	// Manifest is the backup's manifest. Encode omits its recipients.

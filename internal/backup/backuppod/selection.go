@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 )
 
 // Select returns the selection of a source that names no EtcdBackup, with defaults from the cluster.
@@ -34,4 +35,13 @@ func SelectForBootstrap(c *v1alpha1.EtcdCluster) backupformat.Selection {
 		selection.NewCluster = c.Namespace + "/" + c.Name
 	}
 	return selection
+}
+
+// AdviseOnOrphan returns how to let spec.bootstrap.restore select an orphan.
+func AdviseOnOrphan(c *v1alpha1.EtcdCluster, orphan backupformat.LookAlike) advice.Advice {
+	name := orphan.Cluster
+	if name == SelectForBootstrap(c).Cluster {
+		name = "" // The patch then leaves the field out.
+	}
+	return advice.RecoverOrphans.With("orphan", orphan, "orphanNamespace", orphan.Namespace, "orphanName", name)
 }

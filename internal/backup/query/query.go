@@ -21,6 +21,8 @@ const (
 	PathChanges  = "/v1/changes"
 	PathTimes    = "/v1/times"
 	PathRevision = "/v1/revision"
+	// PathLookAlikes takes a backupformat.Selection, and answers with backupformat.LookAlikes.
+	PathLookAlikes = "/v1/lookalikes"
 	// PathSnapshot takes a backupformat.Selection, which needs only a revision if there is an Archive. It answers with a
 	// backupformat.Content. The snapshot follows the line, in zstd.
 	PathSnapshot = "/v1/snapshot"

@@ -48,6 +48,11 @@ func (c *Client) Select(ctx context.Context, selection backupformat.Selection) (
 	return r, err
 }
 
+// FindLookAlikes returns what the store has under the selected name in other namespaces. Package orphans validates the names.
+func (c *Client) FindLookAlikes(ctx context.Context, selection backupformat.Selection) (backupformat.LookAlikes, error) {
+	return call[backupformat.LookAlikes](ctx, c, PathLookAlikes, selection, nil)
+}
+
 // SaveSnapshot writes a plain snapshot to a new file that only the user can read, and returns its path. dir and pattern are those
 // of os.CreateTemp. The file remains only if it has the selection's SHA256, or else the Job's: only the Job knows that of a merge.
 func (c *Client) SaveSnapshot(ctx context.Context, selection backupformat.Selection, dir, pattern string, onProgress func(percent int)) (string, error) {

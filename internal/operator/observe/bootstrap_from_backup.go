@@ -128,7 +128,10 @@ func (o *Observer) observeSendJob(ctx context.Context, req backupRequest, from *
 			observeSentBackup(r, from, src)
 		}
 	}
-	return nil
+	if src.StoreEmpty && !src.JobOutdated {
+		src.LookAlikes, err = o.observeLookAlikes(ctx, c, r.LookAlikes)
+	}
+	return err
 }
 
 // observeSentBackup stores a successful result with a manifest in src and in from, which may be nil.

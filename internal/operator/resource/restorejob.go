@@ -165,6 +165,7 @@ func SendJob(c *v1alpha1.EtcdCluster, owner Object, from RestoreFrom, volumeIDs 
 	}
 	if !from.IsNamed() {
 		r.Selection, r.Send.AllowEmpty = backuppod.SelectForBootstrap(c), MayStartEmpty(c)
+		r.Send.FindLookAlikes = c.Spec.Bootstrap.IfNoBackup == v1alpha1.NoBackupStartEmpty
 	} else if storeref.OfRecovery(c) != "" { // The store may have later timelines of the cluster.
 		r.Selection = backuppod.SelectForBootstrap(c)
 	}
@@ -197,9 +198,9 @@ func (in JobInputs) newSendJob(c *v1alpha1.EtcdCluster, owner Object, kind strin
 	return connectToMembers(job, c.Name)
 }
 
-// MayStartEmpty reports whether the cluster starts empty if its store has no backup of it.
+// MayStartEmpty reports whether the cluster may start empty if its store has no backup of it.
 func MayStartEmpty(c *v1alpha1.EtcdCluster) bool {
-	return c.Spec.Bootstrap != nil && c.Spec.Bootstrap.IfNoBackup == v1alpha1.NoBackupStartEmpty
+	return c.Spec.Bootstrap != nil && c.Spec.Bootstrap.IfNoBackup.AllowsEmptyStart()
 }
 
 // IsSendJobOutdated reports whether the spec or the store has changed since the send Job of a bootstrap was created. Any change

@@ -97,6 +97,8 @@ func (c *Catalogs) answer(w http.ResponseWriter, r *http.Request, entries []back
 	case query.PathCatalog:
 		dir := strings.Trim(string(request.Query), `"`)
 		answer = slices.DeleteFunc(slices.Clone(entries), func(e backupformat.CatalogEntry) bool { return !strings.HasPrefix(e.Name, dir) })
+	case query.PathLookAlikes:
+		answer = c.Result.LookAlikes
 	case query.PathSelect, query.PathSnapshot:
 		c.LastSelection, answer = backupformat.Selection{}, c.Result.Recovery
 		if _ = json.Unmarshal(request.Query, &c.LastSelection); r.URL.Path == query.PathSnapshot {

@@ -145,6 +145,22 @@ func (js *Jobs) List(ctx context.Context, s Settings, dirs []string, selection b
 	return c, j.explain(ctx, err)
 }
 
+// FindLookAlikes returns what a store has under the selected name in other namespaces.
+func (js *Jobs) FindLookAlikes(ctx context.Context, s Settings, selection backupformat.Selection, timeout time.Duration) (backupformat.LookAlikes, error) {
+	j, err := js.connect(ctx, s, timeout)
+	if err != nil {
+		return backupformat.LookAlikes{}, err
+	}
+
+	queryCtx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	found, err := j.client.FindLookAlikes(queryCtx, selection)
+	if errors.Is(err, context.DeadlineExceeded) {
+		return found, fmt.Errorf("timed out after %s. The other namespaces of the store were not searched", timeout)
+	}
+	return found, j.explain(ctx, err)
+}
+
 // SaveTemporary downloads the plain snapshot of the state; see query.Client.SaveSnapshot.
 func (s *Selected) SaveTemporary(ctx context.Context, dir, pattern string) (string, error) {
 	out, selection := s.jobs.Session.ErrOut, backupformat.Selection{Name: s.Name, SHA256: s.SHA256, AllowUnprotected: s.allowUnprotected}

@@ -26,7 +26,8 @@ type BootstrapApplyConfiguration struct {
 	// `spec.job` of its EtcdBackup, then that of its store; otherwise the settings of the members.
 	Job *JobTemplateApplyConfiguration `json:"job,omitempty"`
 	// What to do if the store answers that it has no backup of the cluster. With StartEmpty,
-	// the same manifest serves the first day and a disaster. A store that is down, refuses access or
+	// the same manifest serves the first day and a disaster. It asks if the store has backups with this name
+	// whose cluster does not exist; StartEmptyWithoutAsking never asks. A store that is down, refuses access or
 	// does not exist never counts as empty. Default: Fail.
 	IfNoBackup *apiv1alpha1.NoBackupPolicy `json:"ifNoBackup,omitempty"`
 	// Whether this cluster is a copy, such as staging: whenever it is created again, it starts from

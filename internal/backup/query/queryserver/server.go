@@ -66,6 +66,7 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 	mux.Handle(query.PathPing, newHandler(func(context.Context, any) (bool, error) { return true, nil }))
 	mux.Handle(query.PathCatalog, newHandler(s.readCatalog))
 	mux.Handle(query.PathSelect, newHandler(s.checkRecovery))
+	mux.Handle(query.PathLookAlikes, newHandler(s.findLookAlikes))
 	mux.Handle(query.PathActivity, newArchiveHandler(s, (*clusterArchive).readActivity))
 	mux.Handle(query.PathChanges, newArchiveHandler(s, (*clusterArchive).listChanges))
 	mux.Handle(query.PathTimes, newArchiveHandler(s, (*clusterArchive).findTimes))

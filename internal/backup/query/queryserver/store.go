@@ -38,6 +38,14 @@ func (s *Server) checkRecovery(ctx context.Context, r query.Request[backupformat
 	return reader.CheckRecovery(ctx, r.Query, nil)
 }
 
+func (s *Server) findLookAlikes(ctx context.Context, r query.Request[backupformat.Selection]) (backupformat.LookAlikes, error) {
+	reader, err := s.NewReader(r.Query)
+	if err != nil {
+		return backupformat.LookAlikes{}, err
+	}
+	return reader.FindLookAlikes(ctx, r.Query)
+}
+
 func (s *Server) serveSnapshot(w http.ResponseWriter, r *http.Request) {
 	var snapshot *job.SnapshotReader
 	w.Header()["Trailer"] = []string{query.ReasonTrailer, query.MessageTrailer}

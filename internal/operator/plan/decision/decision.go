@@ -32,6 +32,8 @@ type Decision struct {
 	Action  action.Action
 	Reason  reason.Reason
 	Message message.Message
+	// IsWarning is true for an action whose Event is a Warning.
+	IsWarning bool
 	// NeedsLastingOutage is true for a blocked decision whose cause may be one slow answer. See IfLasting.
 	NeedsLastingOutage bool
 	// Phase is set by the rules that handle a cluster whose members are not all available.

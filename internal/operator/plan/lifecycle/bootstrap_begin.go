@@ -48,8 +48,7 @@ func beginBootstrap(c *state.Cluster) *decision.Decision {
 			return d
 		}
 		if c.BackupSource.StoreEmpty {
-			return decision.Act(action.BeginBootstrap{Members: asBootstrapMembers(candidates)}, reason.Forming,
-				"The store has no backup of this cluster, and spec.bootstrap.ifNoBackup is StartEmpty. Forming an empty cluster.")
+			return beginWithoutBackup(c.BackupSource.LookAlikes, candidates)
 		}
 		return decision.Act(beginFromBackup(c, candidates), reason.Restoring,
 			fmt.Sprintf("The backup %s is on the volume of each member. Forming a cluster from it.", c.BackupSource.Location))

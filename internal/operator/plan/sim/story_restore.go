@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -35,6 +36,14 @@ func (s *Story) originKeywords() keywords {
 		"exactly": &s.desired.KeepRevisions, "receiving": &s.restore.receivingMember,
 		"sending": func(jobState string) { source.State = state.JobState(jobState) },
 		"failure": &source.Failure, "optional": &source.MayStartEmpty,
+		"lookalikes": &source.LookAlikes.HasOthers, "unsearched": &source.LookAlikes.Incomplete, "store": &source.LookAlikes.StoreName,
+		"orphan": func(namespace string) { // the namespace of backups of demo whose cluster does not exist, or ""
+			if source.LookAlikes.Orphans = ""; namespace == "" {
+				return
+			}
+			source.LookAlikes.Orphans = namespace + "/demo (last backup 2026-11-28T03:00:00Z)"
+			source.LookAlikes.RecoverAdvice = advice.RecoverOrphans.With("orphan", namespace+"/demo", "orphanNamespace", namespace, "orphanName", "")
+		},
 		"outdated": &source.JobOutdated, "retryable": &source.Retryable, "empty": &source.StoreEmpty, "skipped": &s.overlay.RestoreSkipped,
 		"lost": oneOf(memberNames[:], func(i uint8) { s.members[i].volume.snapshotStaged = false }),
 	}
@@ -139,6 +148,7 @@ func (s *Story) applyToRestore(a action.Action) {
 		}
 	case action.DeleteSendJob:
 		source.State, source.SHA256, source.JobOutdated, source.StoreEmpty = "", "", false, false
+		source.LookAlikes = state.LookAlikes{}
 	}
 }
 

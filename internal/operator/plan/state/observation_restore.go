@@ -112,6 +112,8 @@ type BackupSource struct {
 	// MayStartEmpty is true if the spec allows an empty cluster if there is no backup. StoreEmpty is true if the store
 	// has also answered that it has none.
 	MayStartEmpty, StoreEmpty bool
+	// LookAlikes is set only with StoreEmpty.
+	LookAlikes LookAlikes
 	// State is the state of the Job.
 	State JobState
 	// Job is the name of the Job. PodProblem explains why its pod does not start, and Failure why it failed.
@@ -124,6 +126,20 @@ type BackupSource struct {
 	Revision        int64
 	// Timeline is the record in the manifest of that snapshot, or nil if it has none.
 	Timeline *timeline.Record
+}
+
+// LookAlikes describes the backups that a store has under the cluster's name in other namespaces.
+type LookAlikes struct {
+	// StoreName names the EtcdBackupStore.
+	StoreName string
+	// Orphans lists, for a message, those that the store's keys accept and whose cluster is known not to exist. It is empty if there are none.
+	Orphans string
+	// RecoverAdvice selects the newest of the orphans.
+	RecoverAdvice advice.Advice
+	// HasOthers is true if there are look-alikes that are no orphans. They may belong to other tenants, and have no names here.
+	HasOthers bool
+	// Incomplete is true if the store has refused the search.
+	Incomplete bool
 }
 
 // JobState is the phase of a Job.

@@ -31,6 +31,8 @@ type listing struct {
 	timeline string
 	// selector begins the sentence about the recovery. It is empty if no cluster is known.
 	selector string
+	// withoutBackup ends that sentence if the cluster's bootstrap reads this store, and finds nothing.
+	withoutBackup string
 }
 
 // item is one backup in the output for scripts.
@@ -73,6 +75,8 @@ func (l listing) print(sess *session.Session, format output.Format, now time.Tim
 			backupformat.FormatMoment(r.Point.Time), duration.HumanDuration(max(0, now.Sub(r.Point.Time))), r.Point.Revision)
 	case r.Backup != "":
 		fmt.Fprintf(sess.ErrOut, "%s would take %s.\n", l.selector, backupformat.OwnerName(r.Backup))
+	case l.withoutBackup != "":
+		fmt.Fprintln(sess.ErrOut, l.selector, l.withoutBackup)
 	case l.selector != "" && len(l.Entries) > 0:
 		fmt.Fprintf(sess.ErrOut, "%s would find no backup.\n", l.selector)
 	}

@@ -1,0 +1,93 @@
+//go:build envtest
+
+package controllers
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	"k8s.io/client-go/tools/events"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/cure"
+)
+
+// newLookAlikeFixture returns a new cluster whose Job has found no backup of it, but backups with its name in these namespaces.
+func newLookAlikeFixture(t *testing.T, namespaces ...string) (*clusterFixture, client.ObjectKey) {
+	t.Helper()
+	f := newBootstrapFixture(t)
+	f.createStore(mainStore, "volume://backups")
+	f.collectEvents()
+
+	key := keyIn(f.cluster, resource.SendJobName(f.cluster))
+	if request := backuppod.RequestOf(getAs[batchv1.Job](t, key)); !request.Send.FindLookAlikes {
+		t.Fatalf("the Job has the request %s", request.Encode())
+	}
+	result := backupformat.Result{StoreEmpty: true}
+	for _, namespace := range namespaces {
+		result.LookAlikes.Accepted = append(result.LookAlikes.Accepted, backupformat.LookAlike{Namespace: namespace, Cluster: "demo", LastBackup: time.Now()})
+	}
+	finishJob(t, key, true, result)
+	return f, key
+}
+
+// wantEmptyStart checks that the cluster begins without a backup, and returns the Warning that says so.
+func (f *clusterFixture) wantEmptyStart() string {
+	f.t.Helper()
+	f.reconcile(f.t, f.cluster)
+	if record := getCluster(f.t, f.cluster).Status.Record.Bootstrap; record == nil || record.Restore != nil {
+		f.t.Fatalf("status.record.bootstrap is %+v", record)
+	}
+
+	var recorded []string
+	for queue := f.Recorder.(*events.FakeRecorder).Events; len(queue) > 0; {
+		recorded = append(recorded, <-queue)
+	}
+	i := slices.IndexFunc(recorded, func(e string) bool { return strings.HasPrefix(e, "Warning Forming") })
+	if i < 0 {
+		f.t.Fatalf("no Warning among %q", recorded)
+	}
+	return recorded[i]
+}
+
+// TestEmptyStartBesideOrphans verifies that orphans stop an empty start until the user gives them up.
+func TestEmptyStartBesideOrphans(t *testing.T) {
+	t.Parallel()
+	tenant := createCluster(t, nil).Namespace
+	f, key := newLookAlikeFixture(t, "lost", tenant)
+
+	f.wantStalled("OrphanedBackupsFound", "lost/demo")
+	m := f.readMessage(v1alpha1.ConditionStalled)
+	if getCluster(t, f.cluster).Status.Record.Bootstrap != nil || m.Advice[0].Name != advice.RecoverOrphans.Name || strings.Contains(m.String(), tenant) {
+		t.Fatalf("the cluster has started, or has the wrong message: %s", m)
+	}
+
+	startEmpty := cure.Follow(t, advice.StartEmptyBesideOrphans).Reached(m)
+	runCommand(t, startEmpty.Command())
+	f.settle(t, f.cluster)
+	if request := backuppod.RequestOf(getAs[batchv1.Job](t, key)); request.Send.FindLookAlikes || !request.Send.AllowEmpty {
+		t.Fatalf("the Job has the request %s", request.Encode())
+	}
+	finishJob(t, key, true, backupformat.Result{StoreEmpty: true})
+	f.wantEmptyStart()
+	startEmpty.Cured("")
+}
+
+// TestEmptyStartNamesNoTenant verifies that the backups of a running cluster give only a Warning without its namespace.
+func TestEmptyStartNamesNoTenant(t *testing.T) {
+	t.Parallel()
+	tenant := createCluster(t, nil).Namespace
+	f, _ := newLookAlikeFixture(t, tenant)
+
+	if warning := f.wantEmptyStart(); !strings.Contains(warning, "with this name in other namespaces") || strings.Contains(warning, tenant) {
+		t.Errorf("the Event is %q", warning)
+	}
+}
