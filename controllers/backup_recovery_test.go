@@ -4,6 +4,7 @@ package controllers
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -25,7 +26,7 @@ import (
 func newRecoveryFixture(t *testing.T) *scheduleFixture {
 	t.Helper()
 	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) {
-		s.Spec.Schedule, s.Spec.Template.Verification = "@daily", v1alpha1.VerificationHash
+		s.Spec.Schedule, s.Spec.Template.Verification, s.Spec.Archive = "@daily", v1alpha1.VerificationHash, &v1alpha1.Archive{Disabled: true}
 	})
 	s.runBackup(true)
 	s.updateCluster(setBootstrapStore)
@@ -239,6 +240,51 @@ func TestDrillUsesTheBootstrap(t *testing.T) {
 	s.wantDrillFinished(v1alpha1.DrillEqual, metav1.ConditionTrue, "DrillEqual", s.backupName)
 }
 
+// TestDrillAfterFailover verifies that a bootstrap that still names the former namespace fails no drill, and that its report does not
+// offer to exclude the running cluster.
+func TestDrillAfterFailover(t *testing.T) {
+	t.Parallel()
+	s := newDrillFixture(t)
+	s.updateCluster(func(c *v1alpha1.EtcdCluster) {
+		setBootstrapStore(c)
+		c.Spec.Bootstrap.Restore.ClusterNamespace = "former"
+	})
+
+	c := s.wantDrillStarted()
+	if r := c.Spec.Bootstrap.Restore; r.BackupName != s.backupName {
+		t.Errorf("the drill restores %+v", r)
+	}
+	s.etcd.SetHash(expectedHash)
+	s.makeClusterReady(c)
+	s.wantDrillFinished(v1alpha1.DrillEqual, metav1.ConditionTrue, "DrillEqual", s.backupName)
+
+	s.runRecoveryCheck(`Adding exclude: ["` + s.cluster.Status.ClusterID + `"] gives that backup up`)
+	if m := s.backupHealthMessage(); s.backupHealthReason() != "RecoveryBroken" || strings.Contains(m.String(), "exclude") {
+		t.Errorf("BackupHealthy says: %s", m)
+	}
+}
+
+// TestCorrectedBootstrapRepeatsDrill verifies that a failed drill runs again without a new backup or slot, once for each change.
+func TestCorrectedBootstrapRepeatsDrill(t *testing.T) {
+	t.Parallel()
+	s := newDrillFixture(t)
+
+	for _, exclude := range []string{"c1", "c2"} {
+		s.updateCluster(func(c *v1alpha1.EtcdCluster) {
+			setBootstrapStore(c)
+			c.Spec.Bootstrap.Restore.Exclude = []string{exclude}
+		})
+		c := s.wantDrillStarted()
+		s.setClusterCondition(c, v1alpha1.ConditionStalled, "BackupMissing", "The backup is excluded.", nil)
+		s.wantDrillFinished(v1alpha1.DrillFailed, metav1.ConditionFalse, "DrillFailed", "is excluded")
+	}
+
+	s.updateCluster(setBootstrapStore)
+	s.etcd.SetHash(expectedHash)
+	s.makeClusterReady(s.wantDrillStarted())
+	s.wantDrillFinished(v1alpha1.DrillEqual, metav1.ConditionTrue, "DrillEqual", s.backupName)
+}
+
 // TestCorrectedCredentialsRepeatFailedBackup verifies that a user who corrects the Secret need not wait for the next run.
 func TestCorrectedCredentialsRepeatFailedBackup(t *testing.T) {
 	t.Parallel()
@@ -262,6 +308,7 @@ func TestRetentionKeepsRecoveryBackup(t *testing.T) {
 	t.Parallel()
 	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) {
 		s.Spec.Template.Verification, s.Spec.Retention = v1alpha1.VerificationHash, &v1alpha1.BackupRetention{KeepLast: 1}
+		s.Spec.Archive = &v1alpha1.Archive{Disabled: true}
 	})
 	old := s.runBackup(true)
 	s.updateCluster(setBootstrapStore)

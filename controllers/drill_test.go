@@ -49,6 +49,7 @@ func newDrillFixture(t *testing.T) *drillFixture {
 	s.settleSchedule()
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) {
 		s.Spec.Schedule = "0 0 29 2 *" // No other backup runs during the test.
+		s.Spec.Archive = &v1alpha1.Archive{Disabled: true}
 		s.Spec.Drill = &v1alpha1.BackupDrill{Interval: &v1alpha1.Duration{Duration: time.Hour}, Timeout: &v1alpha1.Duration{Duration: drillTimeout}}
 	})
 	return s

@@ -246,6 +246,7 @@ func (r *EtcdBackupScheduleReconciler) updateStatus(
 		Observation: planned.observed.Observation, Health: health, ObservedSpec: planned.observed.ObservedSpec,
 		Decision: next, Performed: performed, Backups: planned.observed.Backups, Operator: r.Observer.Self, Drill: drillView,
 		Checked: planned.observed.Checked, BackupInputs: planned.observed.BackupInputs, Archive: planned.archiveDecision,
+		DefaultArchive: planned.observed.DefaultArchive,
 	}, r.now())
 	setDrillMetrics(client.ObjectKeyFromObject(s), desired)
 	setArchiveMetrics(client.ObjectKeyFromObject(s), planned.archiveDecision, r.Observer.Now())
@@ -295,16 +296,27 @@ func scheduleRequeueAfter(o scheduleplan.Observation, next scheduleplan.Decision
 }
 
 // mapToSchedules maps a complete backup to all schedules of its source, because each checks the recovery after every backup.
-func (r *EtcdBackupScheduleReconciler) mapToSchedules(ctx context.Context, o client.Object) (requests []reconcile.Request) {
-	b, list := o.(*v1alpha1.EtcdBackup), &v1alpha1.EtcdBackupScheduleList{}
+func (r *EtcdBackupScheduleReconciler) mapToSchedules(ctx context.Context, o client.Object) []reconcile.Request {
+	b := o.(*v1alpha1.EtcdBackup)
 	if b.Status.CompletionTime == nil {
 		return nil
 	}
-	if err := r.Client.List(ctx, list, client.InNamespace(b.Namespace), objectcache.OfSource(b.Spec.SourceName()), client.UnsafeDisableDeepCopy); err != nil {
-		log.FromContext(ctx).Error(err, "list the schedules of a backup's source", "backup", b.Name)
+	return r.requestSchedulesOf(ctx, b, b.Spec.SourceName())
+}
+
+// mapToSiblings returns requests for all schedules of a schedule's source. Only one of them archives, and another must take over at once.
+func (r *EtcdBackupScheduleReconciler) mapToSiblings(ctx context.Context, o client.Object) []reconcile.Request {
+	return r.requestSchedulesOf(ctx, o, o.(*v1alpha1.EtcdBackupSchedule).Spec.SourceName())
+}
+
+// requestSchedulesOf returns requests for the schedules that back up a source in the namespace of o.
+func (r *EtcdBackupScheduleReconciler) requestSchedulesOf(ctx context.Context, o client.Object, source string) (requests []reconcile.Request) {
+	list := &v1alpha1.EtcdBackupScheduleList{}
+	if err := r.Client.List(ctx, list, client.InNamespace(o.GetNamespace()), objectcache.OfSource(source), client.UnsafeDisableDeepCopy); err != nil {
+		log.FromContext(ctx).Error(err, "list the schedules of a source", "source", source)
 	}
 	for i := range list.Items {
-		requests = append(requests, requestsForName(b, list.Items[i].Name)...)
+		requests = append(requests, requestsForName(o, list.Items[i].Name)...)
 	}
 	return requests
 }
@@ -317,6 +329,7 @@ func (r *EtcdBackupScheduleReconciler) SetupWithManager(mgr ctrl.Manager) error 
 	return ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.EtcdBackupSchedule{}, builder.WithPredicates(predicate.Or(specChanged(), predicate.AnnotationChangedPredicate{}))).
 		Owns(&batchv1.Job{}).
+		Watches(&v1alpha1.EtcdBackupSchedule{}, handler.EnqueueRequestsFromMapFunc(r.mapToSiblings), builder.WithPredicates(specChanged())).
 		Watches(&corev1.Pod{}, enqueueByLabel(v1alpha1.LabelSchedule)).
 		Watches(&v1alpha1.EtcdBackup{}, enqueueByLabel(v1alpha1.LabelSchedule)).
 		Watches(&v1alpha1.EtcdBackup{}, handler.EnqueueRequestsFromMapFunc(r.mapToSchedules), builder.WithPredicates(backupHealthChanged())).

@@ -1,9 +1,18 @@
 package v1alpha1
 
-import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+import (
+	"cmp"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
 
 // Archive specifies how the writes between two backups are stored.
 type Archive struct {
+	// Whether the archive is turned off, also where it is the default. Default: false.
+	// +optional
+	Disabled bool `json:"disabled,omitempty"`
+
 	// How often new writes are stored, such as 30s; between 1s and 1m. A disaster loses about this
 	// much. Each interval with a write creates one object in the store. Default: 5s.
 	// +kubebuilder:default="5s"
@@ -17,6 +26,38 @@ type Archive struct {
 	// +kubebuilder:validation:XValidation:rule=`isDuration(self) && seconds(self) >= seconds('1m') && seconds(self) <= seconds('8760h')`,message="spec.archive.keepFor must be between 1m and 365d, in days, hours, minutes and seconds such as 7d"
 	// +optional
 	KeepFor *Duration `json:"keepFor,omitempty"`
+}
+
+// DefaultArchive says whether a schedule archives without spec.archive.
+// +kubebuilder:validation:Enum=Active;Inactive
+type DefaultArchive string
+
+const (
+	// DefaultArchiveActive means that the schedule archives, as with `archive: {}`.
+	DefaultArchiveActive DefaultArchive = "Active"
+	// DefaultArchiveInactive means that the conditions for the default do not hold now.
+	DefaultArchiveInactive DefaultArchive = "Inactive"
+)
+
+// EffectiveArchive returns the settings with which a schedule archives, or nil if it does not.
+func (s *EtcdBackupSchedule) EffectiveArchive() *Archive {
+	return s.Spec.ArchiveWith(s.Status.Record.DefaultArchive)
+}
+
+// ArchiveWith is EffectiveArchive for a default that the status may not have yet.
+func (s *EtcdBackupScheduleSpec) ArchiveWith(d DefaultArchive) *Archive {
+	switch {
+	case s.Archive != nil && !s.Archive.Disabled:
+		return s.Archive
+	case s.Archive == nil && d == DefaultArchiveActive: // These are the defaults of the fields.
+		return &Archive{Interval: &Duration{Duration: 5 * time.Second}, KeepFor: &Duration{Duration: 7 * 24 * time.Hour}}
+	}
+	return nil
+}
+
+// IsOlderThan orders schedules by their creation, and within one second by name.
+func (s *EtcdBackupSchedule) IsOlderThan(other *EtcdBackupSchedule) bool {
+	return cmp.Or(s.CreationTimestamp.Compare(other.CreationTimestamp.Time), cmp.Compare(s.Name, other.Name)) < 0
 }
 
 // ArchiveStatus is what the operator remembers about an archive. It does not change with each write.

@@ -133,7 +133,9 @@ type EtcdBackupScheduleSpec struct {
 
 	// Also stores every write between the backups, so that the cluster can be restored to any
 	// moment. `{}` turns it on. It runs one more pod, with the settings of `template`. If several
-	// schedules of a cluster set this, only the oldest archives. Default: no archive.
+	// schedules of a cluster set this, only the oldest archives. `{disabled: true}` turns it off.
+	// Default: on if the cluster's `spec.bootstrap` recovers from this store and is no copy, no other schedule
+	// of the cluster has this field, and the store is not a ReadWriteOncePod PVC. Otherwise off.
 	// +optional
 	Archive *Archive `json:"archive,omitempty"`
 
@@ -280,6 +282,15 @@ type ScheduleRecord struct {
 	// The state of the archive. The condition Archiving says whether it works.
 	// +optional
 	Archive ArchiveStatus `json:"archive,omitzero"`
+
+	// Whether the schedule archives without `spec.archive`. It stays empty in a schedule that is older than that default.
+	// +optional
+	DefaultArchive DefaultArchive `json:"defaultArchive,omitempty"`
+
+	// Hash of the cluster's `spec.bootstrap`, if the last drill has used that. After a change, a failed drill runs again at once.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	LastDrillBootstrap string `json:"lastDrillBootstrap,omitempty"`
 }
 
 // RecoveryCheck is the result of selecting a backup as a disaster recovery would.
@@ -354,6 +365,6 @@ const (
 	// ConditionDrillSucceeded: True: the last drill restored a cluster with the data that was backed up. Only with
 	// spec.drill.
 	ConditionDrillSucceeded = "DrillSucceeded"
-	// ConditionArchiving: True: new writes reach the store, and there is a backup to apply them to. Only with spec.archive.
+	// ConditionArchiving: True: new writes reach the store, and there is a backup to apply them to. Only with an archive.
 	ConditionArchiving = "Archiving"
 )

@@ -25,10 +25,11 @@ type site struct {
 	server *store
 }
 
-// These constants are fields of the spec of a store and of a cluster.
+// These constants are fields of the spec of a store, a cluster and a schedule.
 const (
 	protectedByKeys   = "encryption: {secretName: backup-keys}, signing: {secretName: backup-keys}"
 	continueFromStore = "bootstrap: {ifNoBackup: StartEmpty, restore: {}}"
+	withoutArchive    = "archive: {disabled: true}"
 )
 
 // newSite starts an S3 server, and returns a site that has only its Secrets.
@@ -59,8 +60,11 @@ func clusterManifest(spec ...string) string {
 	return formatManifest(v1alpha1.KindEtcdCluster, "demo", append(spec, "replicas: 1, storage: {size: 1Gi}, version: "+etcdVersion)...)
 }
 
-// scheduleManifest returns a schedule that makes its first backup at once, and has no regular run during a test.
+// scheduleManifest returns a schedule that makes its first backup at once, and has no regular run during a test. It archives only if spec says so.
 func scheduleManifest(spec ...string) string {
+	if !strings.Contains(strings.Join(spec, ", "), "archive:") {
+		spec = append(spec, withoutArchive)
+	}
 	return formatManifest(v1alpha1.KindEtcdBackupSchedule, "rare", append(spec, `clusterName: demo, schedule: "0 0 29 2 *", immediate: true`)...)
 }
 

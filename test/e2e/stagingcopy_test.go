@@ -67,7 +67,7 @@ func testIdenticalTwin(t *testing.T) {
 	s := newSite(t)
 	applyWith := func(bootstrap string) {
 		s.apply(s.storeManifest("main", protectedByKeys), clusterManifest("storeName: main", bootstrap),
-			formatManifest(v1alpha1.KindEtcdBackupSchedule, "rare", `clusterName: demo, schedule: "0 0 29 2 *"`))
+			formatManifest(v1alpha1.KindEtcdBackupSchedule, "rare", `clusterName: demo, schedule: "0 0 29 2 *"`, withoutArchive))
 	}
 	applyWith(continueFromStore)
 	s.waitForReady()

@@ -58,6 +58,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.Archive
   map:
     fields:
+    - name: disabled
+      type:
+        scalar: boolean
     - name: interval
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Duration
@@ -489,6 +492,8 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.CompactionPolicy
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.Credentials
+  scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.DefaultArchive
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.Defragmentation
   map:
@@ -1880,9 +1885,15 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: archive
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.ArchiveStatus
+    - name: defaultArchive
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.DefaultArchive
     - name: lastBackupInputs
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.InputHashes
+    - name: lastDrillBootstrap
+      type:
+        scalar: string
     - name: lastStoreCheckScope
       type:
         scalar: string

@@ -98,8 +98,14 @@ spec:
                 description: |-
                   Also stores every write between the backups, so that the cluster can be restored to any
                   moment. `{}` turns it on. It runs one more pod, with the settings of `template`. If several
-                  schedules of a cluster set this, only the oldest archives. Default: no archive.
+                  schedules of a cluster set this, only the oldest archives. `{disabled: true}` turns it off.
+                  Default: on if the cluster's `spec.bootstrap` recovers from this store and is no copy, no other schedule
+                  of the cluster has this field, and the store is not a ReadWriteOncePod PVC. Otherwise off.
                 properties:
+                  disabled:
+                    description: 'Whether the archive is turned off, also where it
+                      is the default. Default: false.'
+                    type: boolean
                   interval:
                     default: 5s
                     description: |-
@@ -1734,6 +1740,11 @@ spec:
                         pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                         type: string
                     type: object
+                  defaultArchive:
+                    enum:
+                    - Active
+                    - Inactive
+                    type: string
                   lastBackupInputs:
                     properties:
                       secrets:
@@ -1749,6 +1760,9 @@ spec:
                         maxLength: 32
                         type: string
                     type: object
+                  lastDrillBootstrap:
+                    maxLength: 64
+                    type: string
                   lastStoreCheckScope:
                     maxLength: 64
                     type: string

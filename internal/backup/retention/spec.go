@@ -7,9 +7,9 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// PolicyOf returns the policy for spec.retention and spec.archive of a schedule.
-func PolicyOf(spec v1alpha1.EtcdBackupScheduleSpec, zone *time.Location) Policy {
-	r, archive := cmp.Or(spec.Retention, &v1alpha1.BackupRetention{}), cmp.Or(spec.Archive, &v1alpha1.Archive{})
+// PolicyOf returns the policy for spec.retention and the effective archive of a schedule. Each may be nil.
+func PolicyOf(r *v1alpha1.BackupRetention, archive *v1alpha1.Archive, zone *time.Location) Policy {
+	r, archive = cmp.Or(r, &v1alpha1.BackupRetention{}), cmp.Or(archive, &v1alpha1.Archive{})
 	unset := &v1alpha1.Duration{}
 	return Policy{
 		KeepLast: int(r.KeepLast), KeepHourly: int(r.KeepHourly), KeepDaily: int(r.KeepDaily), KeepWeekly: int(r.KeepWeekly),

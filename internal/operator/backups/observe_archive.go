@@ -34,13 +34,14 @@ type ArchiveResult struct {
 // Kubernetes could not be read.
 func (o Observer) ObserveArchive(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, of *ScheduleResult, in resource.JobInputs) (*ArchiveResult, error) {
 	res := &ArchiveResult{}
-	if err := o.observeArchiverJob(ctx, s, res); err != nil || s.Spec.Archive == nil {
+	if err := o.observeArchiverJob(ctx, s, of, res); err != nil || of.Archive == nil {
 		return res, err
 	}
 	obs, c := &res.Observation, of.Cluster
 	obs.Enabled, obs.SchedulePlan, obs.Status, obs.Condition = true, of.Observation, s.Status.Record.Archive, ArchivingCondition(s)
 	schedules, err := o.ListSchedulesOf(ctx, client.ObjectKey{Namespace: s.Namespace, Name: s.Spec.ClusterName})
-	if oldest := observe.FindArchivingSchedule(schedules); oldest != nil && oldest.Name != s.Name {
+	// The default has already yielded to other schedules, whose status may not show that yet.
+	if oldest := observe.FindArchivingSchedule(schedules); oldest != nil && oldest.Name != s.Name && oldest.Spec.Archive != nil {
 		obs.OlderSchedule = oldest.Name
 	}
 	if err != nil || obs.OlderSchedule != "" || of.BackupInputs.Store == "" || c.Status.Operator != o.Self {
@@ -105,7 +106,7 @@ func summarizeArchive(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) (
 	return scheduleplan.HealthArchiveStarting, message.Newf("The archive of EtcdBackupSchedule %q is starting.", s.Name)
 }
 
-// MayExpireArchive reports whether a store check that starts now may delete segments. Without any spec.archive, each schedule
+// MayExpireArchive reports whether a store check that starts now may delete segments. If none archives, each schedule
 // cleans up after a former archive.
 func (o Observer) MayExpireArchive(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, of *ScheduleResult) (bool, error) {
 	c := of.Cluster

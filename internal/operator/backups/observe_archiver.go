@@ -26,10 +26,10 @@ import (
 )
 
 // observeArchiverJob reads the archiver's Job and its pods into res.
-func (o Observer) observeArchiverJob(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, res *ArchiveResult) error {
+func (o Observer) observeArchiverJob(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, of *ScheduleResult, res *ArchiveResult) error {
 	out := &res.Observation.Job
 	out.Name = resource.ArchiverJobName(s.Name)
-	if s.Spec.Archive == nil { // The other actions of such a schedule need no additional request.
+	if of.Archive == nil { // The other actions of such a schedule need no additional request.
 		if found, err := observe.GetIfExists(ctx, o.CacheReader(), "Job", s.Namespace, out.Name, &batchv1.Job{}); !found {
 			return err
 		}

@@ -55,13 +55,14 @@ func (o Observer) ObserveDrill(ctx context.Context, s *v1alpha1.EtcdBackupSchedu
 			obs.Backups = append(obs.Backups, timetable.Backup{Name: b.Name, Created: b.Created, Verified: b.IsVerified()})
 		}
 	}
+	obs.Bootstrap, obs.LastBootstrap = resource.DrillBootstrapHash(s, scheduleResult.Cluster), s.Status.Record.LastDrillBootstrap
 	names := []string{}
 	if running := s.Status.Drill; running != nil {
-		obs.ActiveRun = &drillplan.Run{Name: running.Name, Backup: running.Backup, Started: running.StartTime.Time}
+		obs.ActiveRun = &drillplan.Run{Name: running.Name, Backup: running.Backup, Started: running.StartTime.Time, Bootstrap: obs.Bootstrap}
 		names = append(names, running.Name)
 	}
 	if last := s.Status.LastDrill; last != nil {
-		obs.LastFinished = last.Name
+		obs.LastFinished, obs.LastFailed = last.Name, drillplan.Result(last.Result).IsFailure()
 		names = append(names, last.Name)
 	}
 	owned, otherNames, err := o.listDrillClusters(ctx, s)

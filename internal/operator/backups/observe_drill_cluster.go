@@ -33,7 +33,10 @@ import (
 // its drill has finished.
 func (o Observer) observeDrillCluster(ctx context.Context, c *v1alpha1.EtcdCluster, finishedName string) (*drillplan.TempCluster, error) {
 	progress := &drillplan.TempCluster{
-		Run:      drillplan.Run{Name: c.Name, Backup: c.Annotations[resource.AnnotationDrillBackup], Started: c.CreationTimestamp.Time},
+		Run: drillplan.Run{
+			Name: c.Name, Backup: c.Annotations[resource.AnnotationDrillBackup], Started: c.CreationTimestamp.Time,
+			Bootstrap: c.Annotations[resource.AnnotationDrillBootstrap],
+		},
 		Deleting: c.DeletionTimestamp != nil,
 	}
 	if progress.Deleting || c.Name == finishedName {

@@ -44,6 +44,9 @@ type ScheduleResult struct {
 	Store *v1alpha1.EtcdBackupStore
 	// BackupInputs are those of a backup that would start now. They are empty while none can start.
 	BackupInputs v1alpha1.InputHashes
+	// DefaultArchive is the current value for the status. Archive has the settings that follow from it and from the spec, or is nil.
+	DefaultArchive v1alpha1.DefaultArchive
+	Archive        *v1alpha1.Archive
 	// CheckScope and RecoveryScope identify the inputs of a check that would start now; see resource.StoreCheckRequest.
 	CheckScope, RecoveryScope string
 	// Checked has the fields of the status that change once the Job in StoreCheck is recorded.
@@ -93,11 +96,15 @@ func (o Observer) ObserveSchedule(ctx context.Context, s *v1alpha1.EtcdBackupSch
 	if err != nil {
 		return nil, err
 	}
+	if res.DefaultArchive, err = o.observeDefaultArchive(ctx, s, cluster, store); err != nil {
+		return nil, err
+	}
+	res.Archive = s.Spec.ArchiveWith(res.DefaultArchive)
 	obs := &res.Observation
 	slots, parseError := parseBackupSlots(s)
 	res.ObservedSpec = currentObservedSpec(s, slots, o.Now())
 	*obs = scheduleplan.Observation{
-		Deleting: s.DeletionTimestamp != nil, SpecError: parseError, Schedule: scheduleSpec(s, slots), Policy: retentionPolicy(s, slots),
+		Deleting: s.DeletionTimestamp != nil, SpecError: parseError, Schedule: scheduleSpec(s, slots), Policy: retentionPolicy(s, res.Archive, slots),
 		Cluster: scheduleplan.Cluster{
 			Name: c.Name, Found: c.Found, Formed: c.Formed, Hibernated: c.Hibernated, Fenced: c.Fenced,
 			Restored: cluster != nil && cluster.Status.Record.Restore != nil,
@@ -230,11 +237,11 @@ func scheduleSpec(s *v1alpha1.EtcdBackupSchedule, slots *timetable.Cron) timetab
 	return spec
 }
 
-func retentionPolicy(s *v1alpha1.EtcdBackupSchedule, slots *timetable.Cron) retention.Policy {
+func retentionPolicy(s *v1alpha1.EtcdBackupSchedule, archive *v1alpha1.Archive, slots *timetable.Cron) retention.Policy {
 	if slots == nil {
 		return retention.Policy{}
 	}
-	return retention.PolicyOf(s.Spec, slots.Zone())
+	return retention.PolicyOf(s.Spec.Retention, archive, slots.Zone())
 }
 
 func durationOrDefault(d *v1alpha1.Duration, defaultValue time.Duration) time.Duration {

@@ -45,6 +45,7 @@ func (v DrillView) setDrillFields(out *v1alpha1.EtcdBackupScheduleStatus, now me
 		return
 	}
 	outcome := v.Performed.Outcome
+	out.Record.LastDrillBootstrap = outcome.Bootstrap
 	out.LastDrill = &v1alpha1.BackupDrillEnd{
 		BackupDrillRun: *newDrillRun(outcome.Run), CompletionTime: now, VerifiedSegments: outcome.VerifiedSegments,
 		Result: v1alpha1.DrillResult(outcome.Result), Message: bounds.Truncate(outcome.Message.Explanation(), maxDrillMessageLength),

@@ -32,6 +32,8 @@ type ScheduleView struct {
 	Operator string
 	Drill    DrillView
 	Archive  archiveplan.Decision
+	// DefaultArchive is that field of ScheduleResult.
+	DefaultArchive v1alpha1.DefaultArchive
 	// Checked has the results of the store check that Performed records.
 	Checked v1alpha1.EtcdBackupScheduleStatus
 	// BackupInputs are those of a backup that would start now. They are empty while none can start.
@@ -81,7 +83,7 @@ func ForSchedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time
 	} else {
 		meta.RemoveStatusCondition(&out.Conditions, v1alpha1.ConditionDrillSucceeded)
 	}
-	out.Record.Archive = v.Archive.Status
+	out.Record.Archive, out.Record.DefaultArchive = v.Archive.Status, v.DefaultArchive
 	if c := v.Archive.Condition; c.Reason != "" {
 		set(metav1.Condition{Type: v1alpha1.ConditionArchiving, Status: c.Status, Reason: string(c.Reason), Message: printer.Print(c.Message)})
 	} else {

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -35,14 +36,19 @@ func (o *Observer) ListSchedulesOf(ctx context.Context, name client.ObjectKey) (
 	return slices.DeleteFunc(list.Items, func(s v1alpha1.EtcdBackupSchedule) bool { return s.DeletionTimestamp != nil }), nil
 }
 
-// FindArchivingSchedule returns the oldest schedule with spec.archive, or nil. schedules must be sorted by name.
-func FindArchivingSchedule(schedules []v1alpha1.EtcdBackupSchedule) (oldest *v1alpha1.EtcdBackupSchedule) {
+// FindArchivingSchedule returns the oldest schedule that archives by its spec, or else one that does by default, or nil.
+func FindArchivingSchedule(schedules []v1alpha1.EtcdBackupSchedule) *v1alpha1.EtcdBackupSchedule {
+	var oldest, byDefault *v1alpha1.EtcdBackupSchedule
 	for i := range schedules {
-		if s := &schedules[i]; s.Spec.Archive != nil && (oldest == nil || s.CreationTimestamp.Before(&oldest.CreationTimestamp)) {
+		switch s := &schedules[i]; {
+		case s.EffectiveArchive() == nil:
+		case s.Spec.Archive == nil:
+			byDefault = cmp.Or(byDefault, s)
+		case oldest == nil || s.IsOlderThan(oldest):
 			oldest = s
 		}
 	}
-	return oldest
+	return cmp.Or(oldest, byDefault)
 }
 
 // RecordedOutcome returns the final outcome in the backup's status, or "" if the backup has not finished.

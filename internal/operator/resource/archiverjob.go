@@ -59,8 +59,8 @@ func archiveRequest(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) bac
 	for ordinal := range int(c.Spec.Replicas) {
 		a.Members = append(a.Members, names.PodHost(c.Namespace, c.Name, names.Pod(c.Name, ordinal)))
 	}
-	if interval := s.Spec.Archive.Interval; interval != nil {
-		a.Interval = interval.Duration
+	if settings := s.Spec.ArchiveWith(v1alpha1.DefaultArchiveActive); settings != nil && settings.Interval != nil {
+		a.Interval = settings.Interval.Duration
 	}
 	return backupformat.Request{Cluster: backupformat.Cluster{Namespace: c.Namespace, Name: c.Name}, Timeline: timelineOrZero(c), Archive: a}
 }

@@ -16,6 +16,9 @@ import (
 // AnnotationDrillBackup on the cluster of a drill names the EtcdBackup that was the newest when the drill began.
 const AnnotationDrillBackup = v1alpha1.GroupName + "/drill-backup"
 
+// AnnotationDrillBootstrap on the cluster of a drill is DrillBootstrapHash at that time, unless that was empty.
+const AnnotationDrillBootstrap = v1alpha1.GroupName + "/drill-bootstrap"
+
 // DrillScheduleName returns the name of the schedule whose drill created the cluster, or "" for any other cluster. Any
 // user can set the label, so the controller reference must match it.
 func DrillScheduleName(c *v1alpha1.EtcdCluster) string {
@@ -80,18 +83,39 @@ func DrillCluster(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, 
 		c.Spec.Storage.StorageClassName = new(*override.StorageClassName)
 	}
 	c.Spec.Bootstrap = drillBootstrap(s, source, backup)
+	if hash := DrillBootstrapHash(s, source); hash != "" {
+		c.Annotations[AnnotationDrillBootstrap] = hash
+	}
 	return c
 }
 
-// drillBootstrap returns the bootstrap of the source cluster if that continues from the schedule's store, so that the drill
-// rehearses the real recovery. Otherwise it names the EtcdBackup, whose checksum protects it even if it is older than the store's keys.
+// drillBootstrap returns the bootstrap of the source cluster, so that the drill rehearses the real recovery. If it cannot, it names the
+// EtcdBackup, whose checksum protects it even if it is older than the store's keys.
 func drillBootstrap(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, backup string) *v1alpha1.Bootstrap {
-	if !ChecksRecovery(s, source) {
+	if !rehearsesRecovery(s, source) {
 		return &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{BackupName: backup, AllowUnprotected: true}, Copy: true}
 	}
 	restore := source.Spec.Bootstrap.Restore.DeepCopy()
 	restore.StoreName, restore.ClusterName = storeref.OfRecovery(source), cmp.Or(restore.ClusterName, source.Name)
 	return &v1alpha1.Bootstrap{Restore: restore, Job: source.Spec.Bootstrap.Job.DeepCopy(), Copy: true}
+}
+
+// rehearsesRecovery reports whether the bootstrap of a cluster, which may be nil, asks for its own newest backup in the schedule's store.
+// After a failover it still names other data. The check of the recovery reports that, and a drill would have nothing to compare with.
+func rehearsesRecovery(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) bool {
+	if !ChecksRecovery(s, c) {
+		return false
+	}
+	selection := backuppod.SelectForBootstrap(c)
+	return !selection.HasMoment() && selection.Namespace == c.Namespace && selection.Cluster == c.Name
+}
+
+// DrillBootstrapHash identifies the settings that a drill takes from spec.bootstrap of a cluster, which may be nil. It is empty if it takes none.
+func DrillBootstrapHash(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) string {
+	if !rehearsesRecovery(s, c) {
+		return ""
+	}
+	return Scope(drillBootstrap(s, c, ""))
 }
 
 // ChecksRecovery reports whether the cluster would select a backup in the schedule's store after a disaster. c may be nil.

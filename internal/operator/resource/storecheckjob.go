@@ -54,7 +54,7 @@ func StoreCheckJob(s *v1alpha1.EtcdBackupSchedule, r StoreCheckRequest, in JobIn
 	}}
 	if r.ExpireArchive {
 		request.Check.ExpireArchiveOf = string(s.UID)
-		if a := s.Spec.Archive; a != nil && a.KeepFor != nil {
+		if a := s.EffectiveArchive(); a != nil && a.KeepFor != nil {
 			request.Check.KeepArchiveFor = a.KeepFor.Duration
 		}
 	}

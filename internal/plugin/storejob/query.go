@@ -205,7 +205,7 @@ func (js *Jobs) OpenArchive(ctx context.Context, cluster, storeName string) (*qu
 	client := *j.client
 	client.Archive = query.Archive{Namespace: c.Namespace, Cluster: cluster, Timelines: ListTimelines(c), KeepHistory: ExplorerHistory, CatchUp: uploadAllowance}
 	for _, s := range inv.Schedules {
-		if a := s.Spec.Archive; a != nil && a.Interval != nil && s.Spec.SourceName() == cluster {
+		if a := s.EffectiveArchive(); a != nil && a.Interval != nil && s.Spec.SourceName() == cluster {
 			client.Archive.CatchUp = max(client.Archive.CatchUp, a.Interval.Duration+uploadAllowance)
 		}
 	}

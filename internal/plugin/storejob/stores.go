@@ -82,7 +82,7 @@ func (inv *Inventory) listOwnStores(source string) []string {
 // ArchiveStore returns the name of the store in which a source is archived, or "". Of several schedules, the oldest archives.
 func (inv *Inventory) ArchiveStore(source string) string {
 	schedules := slices.DeleteFunc(slices.Clone(inv.Schedules), func(s v1alpha1.EtcdBackupSchedule) bool {
-		return s.Spec.Archive == nil || s.Spec.SourceName() != source
+		return s.EffectiveArchive() == nil || s.Spec.SourceName() != source
 	})
 	if len(schedules) == 0 {
 		return ""

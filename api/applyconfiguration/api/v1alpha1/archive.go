@@ -11,6 +11,8 @@ import (
 //
 // Archive specifies how the writes between two backups are stored.
 type ArchiveApplyConfiguration struct {
+	// Whether the archive is turned off, also where it is the default. Default: false.
+	Disabled *bool `json:"disabled,omitempty"`
 	// How often new writes are stored, such as 30s; between 1s and 1m. A disaster loses about this
 	// much. Each interval with a write creates one object in the store. Default: 5s.
 	Interval *apiv1alpha1.Duration `json:"interval,omitempty"`
@@ -23,6 +25,14 @@ type ArchiveApplyConfiguration struct {
 // apply.
 func Archive() *ArchiveApplyConfiguration {
 	return &ArchiveApplyConfiguration{}
+}
+
+// WithDisabled sets the Disabled field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Disabled field is set to the value of the last call.
+func (b *ArchiveApplyConfiguration) WithDisabled(value bool) *ArchiveApplyConfiguration {
+	b.Disabled = &value
+	return b
 }
 
 // WithInterval sets the Interval field in the declarative configuration to the given value

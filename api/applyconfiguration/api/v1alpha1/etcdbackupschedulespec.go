@@ -46,7 +46,9 @@ type EtcdBackupScheduleSpecApplyConfiguration struct {
 	Template *ScheduledBackupTemplateApplyConfiguration `json:"template,omitempty"`
 	// Also stores every write between the backups, so that the cluster can be restored to any
 	// moment. `{}` turns it on. It runs one more pod, with the settings of `template`. If several
-	// schedules of a cluster set this, only the oldest archives. Default: no archive.
+	// schedules of a cluster set this, only the oldest archives. `{disabled: true}` turns it off.
+	// Default: on if the cluster's `spec.bootstrap` recovers from this store and is no copy, no other schedule
+	// of the cluster has this field, and the store is not a ReadWriteOncePod PVC. Otherwise off.
 	Archive *ArchiveApplyConfiguration `json:"archive,omitempty"`
 	// Regular drills: the newest backup is restored into a temporary cluster and
 	// compared. Default: none.

@@ -2,6 +2,10 @@
 
 package v1alpha1
 
+import (
+	apiv1alpha1 "github.com/quorate/quorate/api/v1alpha1"
+)
+
 // ScheduleRecordApplyConfiguration represents a declarative configuration of the ScheduleRecord type for use
 // with apply.
 //
@@ -19,6 +23,10 @@ type ScheduleRecordApplyConfiguration struct {
 	ObservedDrillSchedule *ObservedScheduleApplyConfiguration `json:"observedDrillSchedule,omitempty"`
 	// The state of the archive. The condition Archiving says whether it works.
 	Archive *ArchiveStatusApplyConfiguration `json:"archive,omitempty"`
+	// Whether the schedule archives without `spec.archive`. It stays empty in a schedule that is older than that default.
+	DefaultArchive *apiv1alpha1.DefaultArchive `json:"defaultArchive,omitempty"`
+	// Hash of the cluster's `spec.bootstrap`, if the last drill has used that. After a change, a failed drill runs again at once.
+	LastDrillBootstrap *string `json:"lastDrillBootstrap,omitempty"`
 }
 
 // ScheduleRecordApplyConfiguration constructs a declarative configuration of the ScheduleRecord type for use with
@@ -64,5 +72,21 @@ func (b *ScheduleRecordApplyConfiguration) WithObservedDrillSchedule(value *Obse
 // If called multiple times, the Archive field is set to the value of the last call.
 func (b *ScheduleRecordApplyConfiguration) WithArchive(value *ArchiveStatusApplyConfiguration) *ScheduleRecordApplyConfiguration {
 	b.Archive = value
+	return b
+}
+
+// WithDefaultArchive sets the DefaultArchive field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the DefaultArchive field is set to the value of the last call.
+func (b *ScheduleRecordApplyConfiguration) WithDefaultArchive(value apiv1alpha1.DefaultArchive) *ScheduleRecordApplyConfiguration {
+	b.DefaultArchive = &value
+	return b
+}
+
+// WithLastDrillBootstrap sets the LastDrillBootstrap field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LastDrillBootstrap field is set to the value of the last call.
+func (b *ScheduleRecordApplyConfiguration) WithLastDrillBootstrap(value string) *ScheduleRecordApplyConfiguration {
+	b.LastDrillBootstrap = &value
 	return b
 }

@@ -12,7 +12,7 @@ import (
 
 // Observation is the observed state of a schedule's archive.
 type Observation struct {
-	// Enabled is true if the schedule has spec.archive. Otherwise only Job is set.
+	// Enabled is true if the schedule archives, by its spec or by default. Otherwise only Job is set.
 	Enabled      bool
 	SchedulePlan scheduleplan.Observation
 	// OlderSchedule names the schedule that archives the cluster instead, or is empty.

@@ -44,7 +44,8 @@ func (c Comparison) evaluate(backup, store string, duration time.Duration) (Resu
 	distrust := []advice.Advice{advice.AuditStoreWriters, advice.MakeNewBackup.With("store", store)}
 	switch {
 	case c.Selected && c.BackupSHA256 != "" && c.BackupSHA256 != c.RestoredSHA256:
-		return Different, message.Newf("spec.bootstrap of the cluster restored another backup than EtcdBackup %q, the newest", backup).
+		return Different, message.Newf("spec.bootstrap of the cluster restored another backup than EtcdBackup %q, the newest. "+
+			"The drill runs again when spec.bootstrap changes", backup).
 			Advise(advice.ListStoredBackups.With("store", store))
 	case c.BackupSHA256 != "" && c.RestoredSHA256 != "" && c.BackupSHA256 != c.RestoredSHA256:
 		return Different, message.Newf("%s, but from another snapshot: its SHA-256 is %s, and %s was backed up",

@@ -34,6 +34,9 @@ const (
 	TimedOut      Result = "TimedOut"
 )
 
+// IsFailure reports whether the drill has shown a problem.
+func (r Result) IsFailure() bool { return r != Equal && r != NotComparable }
+
 // Outcome describes a finished drill.
 type Outcome struct {
 	Run

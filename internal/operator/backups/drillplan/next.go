@@ -47,7 +47,11 @@ func (o Observation) startIfDue(now time.Time) Decision {
 		return Decision{Reason: reason.ClusterNotFound, Warn: true,
 			Message: message.Newf("There is no EtcdCluster %q in this namespace, and a drill copies its spec. No drill is made.", o.Cluster.Name)}
 	}
-	s := timetable.NextDrill(o.Drill, timetable.State{Created: o.Created, EffectiveSince: o.EffectiveSince, StartedSlots: o.StartedSlots}, o.Backups, now)
+	history := timetable.State{Created: o.Created, EffectiveSince: o.EffectiveSince, StartedSlots: o.StartedSlots}
+	s := timetable.NextDrill(o.Drill, history, o.Backups, now)
+	if mayBeCorrected := o.LastFailed && o.Bootstrap != o.LastBootstrap; mayBeCorrected && s.Outcome != timetable.Run && !o.Drill.Suspended {
+		s = timetable.RepeatDrill(o.Drill, history, o.Backups, now)
+	}
 	d := Decision{Reason: s.Reason, Message: message.New(s.Message), NextRun: s.NextRun, RequeueAfter: s.RequeueAfter}
 	switch {
 	case s.Outcome == timetable.Run && o.Cluster.NotReady:

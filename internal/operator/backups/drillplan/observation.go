@@ -32,6 +32,11 @@ type Observation struct {
 	ActiveRun *Run
 	// LastFinished is the name of the drill that the status last recorded as finished.
 	LastFinished string
+	// LastFailed is true if that drill has failed, timed out or found other data.
+	LastFailed bool
+	// Bootstrap identifies the settings that a new drill would take from the cluster's spec.bootstrap, and LastBootstrap those of the
+	// last drill. Each is empty if there are none.
+	Bootstrap, LastBootstrap string
 	// OtherClusters names the EtcdClusters that may have the name of a drill, but do not belong to this schedule.
 	OtherClusters []string
 	// CreateError is empty unless the API server just rejected the temporary cluster.
@@ -52,6 +57,8 @@ type Run struct {
 	// Name is the temporary cluster, and Backup is the EtcdBackup that it restores.
 	Name, Backup string
 	Started      time.Time
+	// Bootstrap is Observation.Bootstrap when the drill started.
+	Bootstrap string
 }
 
 // TempCluster is the observed state of a drill's temporary cluster.
@@ -73,11 +80,12 @@ type TempCluster struct {
 func (o Observation) AfterAction(d Decision, now time.Time) Observation {
 	switch d.Action {
 	case Begin:
-		run := Run{Name: d.Name, Backup: d.Backup, Started: now.Truncate(time.Second)}
+		run := Run{Name: d.Name, Backup: d.Backup, Started: now.Truncate(time.Second), Bootstrap: o.Bootstrap}
 		o.TempCluster, o.ActiveRun = &TempCluster{Run: run}, &run
 		o.StartedSlots = append(slices.Clone(o.StartedSlots), d.Slot)
 	case Record:
 		o.ActiveRun, o.LastFinished = nil, d.Name
+		o.LastFailed, o.LastBootstrap = d.Outcome.Result.IsFailure(), d.Outcome.Bootstrap
 	case Remove:
 		cluster := *o.TempCluster
 		cluster.Deleting = true

@@ -25,6 +25,7 @@ import (
 //	backup NAME CREATED [unproven]    other NAME          ended NAME
 //	begun NAME BACKUP STARTED         the drill recorded in the status
 //	cluster NAME BACKUP STARTED [leaving] [serving=..]
+//	bootstrap HASH                    failed-with HASH    the bootstrap of the last drill, which has failed
 //	failed WORDS                      waiting WORDS
 //	promised REVISION COMPACT HASH    member NAME REVISION COMPACT HASH
 //	sha BACKEDUP RESTORED             behind              compacted           archived
@@ -87,8 +88,12 @@ func (s *story) applyInput(words []string) {
 		s.OtherClusters = append(s.OtherClusters, value)
 	case "ended":
 		s.LastFinished = value
+	case "failed-with":
+		s.LastFailed, s.LastBootstrap = true, value
+	case "bootstrap":
+		s.Bootstrap = value
 	case "begun":
-		s.ActiveRun = &Run{words[1], words[2], mustParseTime(s.t, words[3])}
+		s.ActiveRun = &Run{Name: words[1], Backup: words[2], Started: mustParseTime(s.t, words[3])}
 	default:
 		s.applyClusterInput(words, value)
 	}
@@ -97,7 +102,7 @@ func (s *story) applyInput(words []string) {
 func (s *story) applyClusterInput(words []string, value string) {
 	switch words[0] {
 	case "cluster":
-		s.TempCluster = &TempCluster{Run: Run{words[1], words[2], mustParseTime(s.t, words[3])}}
+		s.TempCluster = &TempCluster{Run: Run{Name: words[1], Backup: words[2], Started: mustParseTime(s.t, words[3])}}
 		for _, word := range words[4:] {
 			if at, ok := strings.CutPrefix(word, "serving="); ok {
 				s.TempCluster.ServingSince = mustParseTime(s.t, at)

@@ -44,8 +44,10 @@ func (h Health) WithRecovery(r Recovery, cluster Cluster) Health {
 		cause = message.Newf("It reads EtcdBackupStore %q, and no active EtcdBackupSchedule of this cluster writes there", r.Store).Advise(useOwnStore,
 			advice.ResumeSchedule.With("schedule", r.SuspendedSchedule).If(r.SuspendedSchedule != ""),
 			advice.ApplyBackupSchedule.If(r.OwnStore+r.SuspendedSchedule == ""))
+	case r.Problem != "" && r.NamesOtherData: // The check's own text is for a new cluster, and may offer to exclude the running one.
+		cause = message.New("It still has at, revision, clusterName or clusterNamespace, which select other data", useOwnStore)
 	case r.Problem != "" && h.State != HealthDescendant: // That message already has the cause and the advice.
-		cause = message.New("The check reports: "+message.Clause(r.Problem), useOwnStore.If(r.NamesOtherData), advice.ListStoredBackups.With("store", r.Store))
+		cause = message.New("The check reports: "+message.Clause(r.Problem), advice.ListStoredBackups.With("store", r.Store))
 	case h.State != HealthRecent:
 		return h
 	case !r.HasBackup:

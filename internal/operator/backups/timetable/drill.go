@@ -26,6 +26,27 @@ func NextDrill(spec Spec, state State, backups []Backup, now time.Time) Decision
 	if d.Outcome != Run {
 		return d
 	}
+	return withDrillBackup(d, backups)
+}
+
+// RepeatDrill starts a drill outside the slots, because the cause for which the last one failed may be corrected. Its slot is the current
+// minute, or a later one if that is needed for a new name.
+func RepeatDrill(spec Spec, state State, backups []Backup, now time.Time) Decision {
+	slot := truncateToMinute(now)
+	for _, started := range state.StartedSlots {
+		if !started.Before(slot) && started.Before(now.Add(MaxClockSkew)) {
+			slot = truncateToMinute(started).Add(time.Minute)
+		}
+	}
+
+	return withDrillBackup(Decision{
+		Outcome: Run, Reason: reason.Due, Slot: slot, Name: DrillName(spec.Schedule, slot), NextRun: spec.nextRun(state, now),
+		Message: "The last drill has failed, and spec.bootstrap of the cluster has changed since.",
+	}, backups)
+}
+
+// withDrillBackup completes the decision to run a drill, or turns it into a wait if there is no verified backup.
+func withDrillBackup(d Decision, backups []Backup) Decision {
 	d.Backup = findNewestVerified(backups)
 	if d.Backup == "" {
 		d.Outcome, d.Name, d.Reason = Wait, "", reason.NothingVerified

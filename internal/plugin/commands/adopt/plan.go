@@ -67,7 +67,7 @@ func (p *plan) decide(entries []backupformat.CatalogEntry, now time.Time) error 
 			Period: p.objectFor(name).Annotations[v1alpha1.AnnotationArchivePeriod],
 		})
 	}
-	p.verdicts = retention.Evaluate(counted, retention.PolicyOf(p.schedule.Spec, zone), now)
+	p.verdicts = retention.Evaluate(counted, retention.PolicyOf(p.schedule.Spec.Retention, p.schedule.EffectiveArchive(), zone), now)
 	return nil
 }
 
