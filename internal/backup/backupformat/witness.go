@@ -10,6 +10,8 @@ import (
 type Witness struct {
 	// Timeline is the one on the members' volumes.
 	Timeline etcd.ClusterID `json:"timeline"`
+	// Revision is the one that the members have, or zero. It shows where to look for the end of a long archive.
+	Revision int64 `json:"revision,omitempty"`
 	// Before, unless it is zero, ignores what the timeline has written after this time.
 	Before time.Time `json:"before,omitzero"`
 	// Exclude is that of a Selection. Timeline itself is never excluded as a whole.

@@ -20,7 +20,7 @@ import (
 // It writes and decrypts nothing, and usually reads one segment of each timeline. Objects that are unreadable or not trusted do not
 // count. If the store fails, the result is an error and never a lower answer.
 func (r Reader) Witness(ctx context.Context, dir string, q backupformat.Witness) (backupformat.Testimony, error) {
-	inv, err := r.ReadInventory(ctx, dir)
+	inv, err := r.readWitnessInventory(ctx, dir, q)
 	if err != nil {
 		return backupformat.Testimony{}, err
 	}
@@ -43,6 +43,16 @@ func (r Reader) Witness(ctx context.Context, dir string, q backupformat.Witness)
 		answer.Successor = &successors[0]
 	}
 	return answer, cmp.Or(revisionErr, err)
+}
+
+// readWitnessInventory lists as little as it can while clients wait for the answer.
+func (r Reader) readWitnessInventory(ctx context.Context, dir string, q backupformat.Witness) (*Inventory, error) {
+	if q.Revision > 0 && q.Before.IsZero() {
+		if inv, err := r.readRecentInventory(ctx, dir, q.Timeline, q.Revision); inv != nil || err != nil {
+			return inv, err
+		}
+	}
+	return r.ReadInventory(ctx, dir)
 }
 
 // withoutExcludedOfOthers returns an inventory that lacks the excluded objects of other timelines. Those of the question's timeline

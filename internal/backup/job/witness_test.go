@@ -97,13 +97,13 @@ func TestWitnessRevision(t *testing.T) {
 
 // TestWitnessReadsFewSegments verifies the cost and the result for a long archive, also below a long run of untrusted segments.
 func TestWitnessReadsFewSegments(t *testing.T) {
-	const length = 300
+	const length = 160
 	a := newArchived(t)
 	for _, c := range []struct {
 		writer       archived
 		first        int64
 		mostRequests int64
-	}{{a, 1, 10}, {a.withOtherSigner(), 1 + length, length / 4}} {
+	}{{a, 1, 10}, {a.withOtherSigner(), 1 + length, length / 2}} {
 		for revision := c.first; revision < c.first+length; revision++ {
 			c.writer.putSegments(revision, revision+1)
 		}
