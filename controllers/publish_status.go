@@ -96,6 +96,7 @@ func withoutRecord(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 	s.Operator, s.ClusterID, s.Timeline, s.Request = "", "", nil, nil
 	s.Record = v1alpha1.ClusterRecord{
 		OutvotedMembers: s.Record.OutvotedMembers, Rewind: s.Record.Rewind, Fence: s.Record.Fence, Move: s.Record.Move, MemberImage: s.Record.MemberImage,
+		DataCheck: s.Record.DataCheck,
 	}
 	return s
 }

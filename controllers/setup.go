@@ -224,7 +224,7 @@ func clusterChangedExternally() predicate.Predicate {
 func clusterAvailabilityChanged() predicate.Predicate {
 	return updatePredicate(func(old, updated *v1alpha1.EtcdCluster) bool {
 		return old.Generation != updated.Generation || old.Status.ClusterID != updated.Status.ClusterID || old.Status.Operator != updated.Status.Operator ||
-			old.Status.Record.Fence != updated.Status.Record.Fence ||
+			old.Status.Record.Fence != updated.Status.Record.Fence || old.Status.Record.DataCheck != updated.Status.Record.DataCheck ||
 			meta.IsStatusConditionTrue(old.Status.Conditions, v1alpha1.ConditionQuorumAvailable) !=
 				meta.IsStatusConditionTrue(updated.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
 	})

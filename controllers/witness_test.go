@@ -42,7 +42,7 @@ func newWitnessFixture(t *testing.T) *witnessFixture {
 // startCold lets the agent report a cold start with this ID, or none.
 func (f *witnessFixture) startCold(id string) {
 	f.agents[0].updateReport(func(r *memberapi.Report) {
-		r.Volume.Provenance, r.Etcd.ColdStart, r.Etcd.Ready = &memberapi.Provenance{}, nil, id == ""
+		r.Volume.Provenance, r.Etcd.ColdStart, r.Etcd.Ready = &memberapi.Provenance{HasStore: true}, nil, id == ""
 		if id != "" {
 			r.Etcd.ColdStart = &memberapi.ColdStart{ID: id, Revision: r.Etcd.Revision, UnixMilli: f.now.UnixMilli()}
 		}
@@ -120,7 +120,7 @@ func TestWitnessAnswersOnlyItsQuestion(t *testing.T) {
 	}
 
 	job := getAs[batchv1.Job](t, f.job)
-	if q := backuppod.RequestOf(job).Witness; q.Timeline != clusterID || !slices.Equal(q.Exclude, []string{"b3", "nightly.u1"}) {
+	if q := backuppod.RequestOf(job).Witness; q.Timeline != clusterID || q.Revision == 0 || !slices.Equal(q.Exclude, []string{"b3", "nightly.u1"}) {
 		t.Errorf("the question is %+v", q)
 	}
 	if got := f.plan().observed.Desired.ExcludedTimelines; !slices.Equal(got, []etcd.ClusterID{0xb3}) {

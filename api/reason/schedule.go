@@ -6,6 +6,9 @@ const (
 	BadSchedule Reason = "BadSchedule"
 	// Suspended: spec.suspend is true, so no backup is created or deleted.
 	Suspended Reason = "Suspended"
+	// DataCheckFailed: a cold start has found that the cluster may not have its newest data. Nothing is backed up, archived or
+	// deleted, and no drill begins. The schedule resumes by itself when the cluster's condition Ready no longer reports that.
+	DataCheckFailed Reason = "DataCheckFailed"
 	// BackupRefused: Kubernetes rejects the EtcdBackup that is due, for example because of a ResourceQuota.
 	BackupRefused Reason = "BackupRefused"
 )

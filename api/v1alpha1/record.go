@@ -61,6 +61,11 @@ type ClusterRecord struct {
 	// +optional
 	Rewind *Rewind `json:"rewind,omitempty"`
 
+	// Set unless the data is known to be the newest: `Pending` while a cold start keeps clients out, `StoreSilent` until the
+	// store has answered, and `Failed` after a finding. Retention waits for it to end, and `Failed` pauses all schedules.
+	// +optional
+	DataCheck DataCheck `json:"dataCheck,omitempty"`
+
 	// The alarm with which a move has stopped the cluster's writes. It stays while no member runs.
 	// +kubebuilder:validation:MaxLength=16
 	// +optional

@@ -82,6 +82,29 @@ func TestRecords(t *testing.T) {
 	}
 }
 
+// TestNoRecordsDuringFinding verifies that a member which serves on after a late finding gives the archiver nothing until that ends.
+func TestNoRecordsDuringFinding(t *testing.T) {
+	t.Parallel()
+	p := newSingleMember(t)
+	id := p.authorization().ClusterID
+	read := func(provenance memberapi.Provenance) (records.Batch, error) {
+		t.Helper()
+		mustCall(t)(p.control().RecordProvenance(t.Context(), memberapi.ProvenanceRequest{VolumeID: p.report().Volume.ID, ClusterID: id, Provenance: provenance}))
+		mustCall(t)(p.etcd().Put(t.Context(), "k", "v"))
+		return p.archiveClient().Records(t.Context(), memberapi.RecordsRequest{ClusterID: id, After: 1})
+	}
+
+	late := &memberapi.Finding{Kind: memberapi.FindingSuperseded, Witness: memberapi.WitnessStore, Late: true}
+	_, err := read(memberapi.Provenance{Version: 1, Finding: late})
+	if refusal, ok := errors.AsType[*memberapi.Refusal](err); !ok || refusal.Reason != "" { // With a reason, the archiver would give up the member.
+		t.Fatalf("during the finding, the error is %v", err)
+	}
+
+	if b, err := read(memberapi.Provenance{Version: 2}); err != nil || b.Last != 3 {
+		t.Errorf("after the finding, got revision %d and the error %v", b.Last, err)
+	}
+}
+
 // TestRecordsNeedAQuorum verifies that a member which may lack writes gives no mark, but still reports the archiver's status.
 func TestRecordsNeedAQuorum(t *testing.T) {
 	t.Parallel()

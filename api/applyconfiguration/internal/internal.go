@@ -439,6 +439,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: bootstrap
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BootstrapRecord
+    - name: dataCheck
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.DataCheck
     - name: epoch
       type:
         scalar: numeric
@@ -492,6 +495,8 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.CompactionPolicy
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.Credentials
+  scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.DataCheck
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.DefaultArchive
   scalar: string

@@ -4466,6 +4466,12 @@ spec:
                     required:
                     - token
                     type: object
+                  dataCheck:
+                    enum:
+                    - Pending
+                    - StoreSilent
+                    - Failed
+                    type: string
                   epoch:
                     format: int32
                     maximum: 2147483647

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -34,6 +35,10 @@ func (s *Server) ReadBatch(ctx context.Context, req memberapi.RecordsRequest) (b
 	if message := s.NotReadyMessage(); message != "" {
 		return b, fmt.Errorf("the member is not ready: %s", message)
 	}
+	if s.config.ColdStart.provenance().Finding != nil { // This needs no operator, and also refuses the last poll of an archiver that stops.
+		return b, errors.New("the member may not have the newest data, so its writes could contradict the archive")
+	}
+
 	start := time.Now()
 	if b, err = s.takeMark(ctx, req); err == nil && time.Since(start) > slowMark {
 		b, err = s.takeMark(ctx, req)

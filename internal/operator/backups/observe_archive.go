@@ -49,7 +49,7 @@ func (o Observer) ObserveArchive(ctx context.Context, s *v1alpha1.EtcdBackupSche
 	}
 	// An outvoted member may serve bad records until it is replaced or cleared, so that needs a base too.
 	obs.Scope, obs.Rewound = resource.Scope(of.BackupInputs.Store, of.BackupInputs.Timeline, c.Status.Record.OutvotedMembers), c.Status.Record.Rewind != nil
-	obs.Hibernating = IsHibernating(c) && !obs.SchedulePlan.Cluster.Fenced
+	obs.Hibernating = IsHibernating(c) && !obs.SchedulePlan.Cluster.Fenced && !obs.SchedulePlan.Cluster.HasFinding
 	if version, err := etcd.ParseVersion(c.Status.Version); err == nil {
 		obs.EtcdVersion = version.Line()
 	}
@@ -96,7 +96,7 @@ func ArchivingCondition(s *v1alpha1.EtcdBackupSchedule) archiveplan.Condition {
 // summarizeArchive returns the arguments of scheduleplan.Health.WithArchive for the schedule that archives c.
 func summarizeArchive(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) (scheduleplan.HealthState, message.Message) {
 	switch condition := ArchivingCondition(s); {
-	case s.Spec.Suspend || c.Spec.Hibernated || c.Status.Record.Fence != "":
+	case s.Spec.Suspend || c.Spec.Hibernated || c.Status.Record.Fence != "" || c.Status.Record.DataCheck == v1alpha1.DataCheckFailed:
 		return scheduleplan.HealthRecent, message.New("The archive is paused")
 	case condition.Status == metav1.ConditionTrue:
 		return scheduleplan.HealthRecent, message.Newf("EtcdBackupSchedule %q archives every write.", s.Name)
@@ -111,7 +111,7 @@ func summarizeArchive(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) (
 func (o Observer) MayExpireArchive(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, of *ScheduleResult) (bool, error) {
 	c := of.Cluster
 	if currentTimeline(c) == nil || c.Spec.Hibernated || c.Status.Record.Rewind != nil || c.Status.Record.Fence != "" ||
-		s.Spec.Template.WhenExpired != v1alpha1.ExpiryDelete {
+		c.Status.Record.DataCheck != "" || s.Spec.Template.WhenExpired != v1alpha1.ExpiryDelete {
 		return false, nil
 	}
 	schedules, err := o.ListSchedulesOf(ctx, client.ObjectKeyFromObject(c))

@@ -165,6 +165,7 @@ func summarizeCluster(name string, c *v1alpha1.EtcdCluster) backupplan.Cluster {
 		return out
 	}
 	out.Found, out.Formed, out.Hibernated, out.Fenced = true, c.Status.ClusterID != "", c.Spec.Hibernated, c.Status.Record.Fence != ""
+	out.AwaitsCheck, out.HasFinding = c.Status.Record.DataCheck == v1alpha1.DataCheckPending, c.Status.Record.DataCheck == v1alpha1.DataCheckFailed
 	if quorum := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable); quorum != nil {
 		out.HasQuorum, out.QuorumUnknown = quorum.Status == metav1.ConditionTrue, quorum.Status == metav1.ConditionUnknown
 		out.QuorumMessage = diagnosis.Read(c.Status.Conditions, c.Status.Diagnoses, quorum.Type).Explanation()

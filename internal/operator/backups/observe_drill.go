@@ -42,6 +42,7 @@ func (o Observer) ObserveDrill(ctx context.Context, s *v1alpha1.EtcdBackupSchedu
 	obs := &res.Observation
 	if c := scheduleResult.Cluster; c != nil {
 		obs.Cluster.NotReady = !c.Spec.Hibernated && !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionReady)
+		obs.Cluster.NotReady = obs.Cluster.NotReady || scheduleResult.Observation.Cluster.HasFinding
 	}
 	res.ObservedSpec = observeDrillSpec(obs, s, o.Now())
 	if store := scheduleResult.Store; obs.Enabled && store != nil {

@@ -107,7 +107,8 @@ func (o Observer) ObserveSchedule(ctx context.Context, s *v1alpha1.EtcdBackupSch
 		Deleting: s.DeletionTimestamp != nil, SpecError: parseError, Schedule: scheduleSpec(s, slots), Policy: retentionPolicy(s, res.Archive, slots),
 		Cluster: scheduleplan.Cluster{
 			Name: c.Name, Found: c.Found, Formed: c.Formed, Hibernated: c.Hibernated, Fenced: c.Fenced,
-			Restored: cluster != nil && cluster.Status.Record.Restore != nil,
+			Restored:   cluster != nil && cluster.Status.Record.Restore != nil,
+			HasFinding: c.HasFinding, IsUnchecked: cluster != nil && cluster.Status.Record.DataCheck != "" && !c.HasFinding,
 		},
 		Created: s.CreationTimestamp.Time, EffectiveSince: res.ObservedSpec.Since, LastBackup: s.Status.LastBackup,
 	}

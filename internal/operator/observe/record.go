@@ -31,6 +31,7 @@ func readRecord(c *v1alpha1.EtcdCluster) state.Record {
 		}
 	}
 	r.Version, r.Fence = c.Status.Record.Version, parseMemberID(c.Status.Record.Fence).Fence()
+	r.HadFinding = c.Status.Record.DataCheck == v1alpha1.DataCheckFailed
 	r.Epoch, r.Timeline = resource.Epoch(c), resource.TimelineFromAPI(c.Status.Timeline)
 	if restore := c.Status.Record.Restore; restore != nil {
 		r.Restore = &state.RestoreRecord{

@@ -125,6 +125,10 @@ func (o *Observer) observeStoreAnswer(ctx context.Context, c *v1alpha1.EtcdClust
 	}
 
 	next := newWitnessRequest(c, q, store, use.Job, o.Now())
+	if leader, isCold := res.Observation.ColdLeader(); isCold {
+		next.Question.Revision = leader.ColdStart().Revision
+	}
+
 	var last resource.WitnessAttempt
 	if res.WitnessJob != nil {
 		last = resource.WitnessAttemptOf(res.WitnessJob)

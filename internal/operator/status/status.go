@@ -55,6 +55,7 @@ func ForCluster(v View, previous []metav1.Condition, now metav1.Time) v1alpha1.E
 	}
 	s.Move, s.Record.Move = buildMoveStatus(v.cluster())
 	s.Hibernation = buildHibernationStatus(v.cluster().Hibernation())
+	s.Record.DataCheck = summarizeDataCheck(v.cluster())
 	if fence := v.cluster().Fence(); fence != 0 {
 		s.Record.Fence = fence.String()
 	}

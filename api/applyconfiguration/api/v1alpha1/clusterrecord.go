@@ -2,6 +2,10 @@
 
 package v1alpha1
 
+import (
+	apiv1alpha1 "github.com/quorate/quorate/api/v1alpha1"
+)
+
 // ClusterRecordApplyConfiguration represents a declarative configuration of the ClusterRecord type for use
 // with apply.
 //
@@ -35,6 +39,9 @@ type ClusterRecordApplyConfiguration struct {
 	// Set if the cluster went back in time, for example because a volume was reverted to an older
 	// copy. It stays until a restore starts a new timeline.
 	Rewind *RewindApplyConfiguration `json:"rewind,omitempty"`
+	// Set unless the data is known to be the newest: `Pending` while a cold start keeps clients out, `StoreSilent` until the
+	// store has answered, and `Failed` after a finding. Retention waits for it to end, and `Failed` pauses all schedules.
+	DataCheck *apiv1alpha1.DataCheck `json:"dataCheck,omitempty"`
 	// The alarm with which a move has stopped the cluster's writes. It stays while no member runs.
 	Fence *string `json:"fence,omitempty"`
 	// The move to this cluster. It is set together with `status.move`.
@@ -146,6 +153,14 @@ func (b *ClusterRecordApplyConfiguration) WithOutvotedMembers(values ...string) 
 // If called multiple times, the Rewind field is set to the value of the last call.
 func (b *ClusterRecordApplyConfiguration) WithRewind(value *RewindApplyConfiguration) *ClusterRecordApplyConfiguration {
 	b.Rewind = value
+	return b
+}
+
+// WithDataCheck sets the DataCheck field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the DataCheck field is set to the value of the last call.
+func (b *ClusterRecordApplyConfiguration) WithDataCheck(value apiv1alpha1.DataCheck) *ClusterRecordApplyConfiguration {
+	b.DataCheck = &value
 	return b
 }
 

@@ -71,6 +71,9 @@ func (o Observation) findPause() *Condition {
 		m = message.New("spec.suspend is true, so no write is archived", advice.ResumeSchedule.With("schedule", schedule))
 	case !c.Found:
 		m = message.Newf("There is no EtcdCluster %q in this namespace, so there is nothing to archive", c.Name)
+	case c.HasFinding:
+		m = message.Newf("EtcdCluster %q may not have its newest data, so its writes could contradict the archive. Archiving continues once that is resolved",
+			c.Name).Advise(advice.ShowStatus)
 	case c.Fenced && c.Formed:
 		m = message.Newf("A move has stopped the writes of EtcdCluster %q. Archiving continues if it accepts writes", c.Name)
 	case c.Hibernated:

@@ -75,7 +75,7 @@ func (s *story) apply(key, value string) {
 		"fenced":    &s.SchedulePlan.Cluster.Fenced,
 		"suspended": &s.SchedulePlan.Schedule.Suspended, "hibernated": &s.SchedulePlan.Cluster.Hibernated, "ended": &s.Job.Ended,
 		"silent": &s.silent, "stalled": &s.stalled,
-		"hibernating": &s.Hibernating,
+		"hibernating": &s.Hibernating, "finding": &s.SchedulePlan.Cluster.HasFinding,
 	}
 	texts := map[string]*string{
 		"older": &s.OlderSchedule, "exclusive": &s.ExclusivePVC, "version": &s.EtcdVersion, "outvoted": &s.Scope,

@@ -65,6 +65,12 @@ func (o Observation) planSave() Decision {
 	case c.Fenced:
 		return waitWithWarning(reason.ClusterNotReady,
 			message.Newf("A move has stopped the writes of EtcdCluster %q. The backup is made once it accepts writes", c.Name))
+	case o.isPausedByFinding():
+		return waitWithWarning(reason.ClusterNotReady,
+			message.Newf("EtcdCluster %q may not have its newest data, so this scheduled backup waits until that is resolved", c.Name).Advise(advice.ShowStatus))
+	case c.AwaitsCheck:
+		return Decision{Reason: reason.ClusterNotReady,
+			Message: message.Newf("EtcdCluster %q has just started. The backup is made once its data is checked", c.Name)}
 	case c.QuorumUnknown && !o.WithoutQuorum:
 		return waitWithWarning(reason.ClusterNotReady,
 			message.Newf("The backup waits, because it is not known whether EtcdCluster %q has a quorum", c.Name).Note(c.QuorumMessage).Advise(advice.ShowStatus))
@@ -77,6 +83,10 @@ func (o Observation) planSave() Decision {
 	}
 	return o.planStart()
 }
+
+// isPausedByFinding reports whether the backup must not be made of data that may not be the newest. In the store, it would compete
+// with newer data. A user can still order a backup, to keep the writes that only this cluster has.
+func (o Observation) isPausedByFinding() bool { return o.Cluster.HasFinding && o.Schedule != "" }
 
 // planStart returns the decision for a backup that nothing blocks any more. Only now does it fail for being late, so
 // that its schedule repeats the run once, when that can succeed.
@@ -105,6 +115,10 @@ func (o Observation) describeSave() message.Message {
 func (o Observation) reportRunningJob() Decision {
 	d := Decision{Reason: reason.Running, Message: o.describeSave()}
 	switch {
+	case o.isPausedByFinding():
+		d = o.stopJob(message.Newf("Stopping the Job, because EtcdCluster %q may not have its newest data", o.Cluster.Name))
+	case o.Cluster.AwaitsCheck && o.SaveJob.Attempts > 0: // The members would refuse its remaining attempts too.
+		d = o.stopJob(message.Newf("EtcdCluster %q has just started. The Job is replaced once its data is checked", o.Cluster.Name))
 	case o.SaveJob.LacksFormerImage:
 		d.Action, d.Reason, d.Message = Stop, reason.Starting,
 			message.New("The Job's image cannot be pulled. Replacing the Job, because the operator may have another image now")
@@ -113,6 +127,15 @@ func (o Observation) reportRunningJob() Decision {
 		d.Message = describePodProblem(o.SaveJob).Note("The backup continues once that is fixed").Advise(o.adviseJobSettings().If(!o.SaveJob.WaitsForPVC()))
 	case o.SaveJob.Attempts > 0 && o.SaveJob.Failure.Reported:
 		d.Message = message.Newf("Attempt %d has failed, and is repeated", o.SaveJob.Attempts).Join(describeFailure(o.SaveJob))
+	}
+	return d
+}
+
+// stopJob ends the Job of a backup that goes on waiting for its cluster.
+func (o Observation) stopJob(m message.Message) Decision {
+	d := Decision{Reason: reason.ClusterNotReady, Message: m}
+	if !o.SaveJob.Terminating {
+		d.Action = Stop
 	}
 	return d
 }

@@ -96,6 +96,12 @@ func (o *Observation) applyInput(key, value string) (err error) {
 		o.Cluster.Found = false
 	case "unformed":
 		o.Cluster.Formed = false
+	case "awaits-check":
+		o.Cluster.AwaitsCheck = true
+	case "has-finding":
+		o.Cluster.HasFinding = true
+	case "scheduled":
+		o.Schedule = "daily"
 	case "fenced":
 		o.Cluster.Fenced = true
 	case "hibernated":

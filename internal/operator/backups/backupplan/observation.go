@@ -83,4 +83,8 @@ type Cluster struct {
 	Hibernated    bool
 	// Fenced is true while a move has stopped the writes. A backup would compete with those of the other side.
 	Fenced bool
+	// AwaitsCheck is true while a cold start keeps all clients out.
+	AwaitsCheck bool
+	// HasFinding is true if a cold start has found that the data may not be the newest. The cluster may still serve.
+	HasFinding bool
 }

@@ -29,7 +29,7 @@ const (
 // BlocksBackups reports whether a schedule with this reason makes no backup until the user fixes the cause.
 func BlocksBackups(r reason.Reason) bool {
 	return r == reason.BadSchedule || r == reason.BackupRefused || r == reason.SecretInvalid || r == reason.StoreVolumeMissing || r == reason.MembersVolume ||
-		r == reason.StoreNotFound || r == reason.StoreReadOnly
+		r == reason.StoreNotFound || r == reason.StoreReadOnly || r == reason.DataCheckFailed
 }
 
 // Decision is the next action for an EtcdBackupSchedule and the status to report.

@@ -43,6 +43,9 @@ func Next(o Observation, now time.Time) Decision {
 				Advise(advice.ApplyWithRightName.With("kind", "EtcdBackupSchedule", "field", "spec.clusterName"), advice.CreateSourceCluster))
 	case !c.Formed:
 		return reportNotScheduled(reason.ClusterNotReady, message.Newf("EtcdCluster %q is not formed yet. Backups are made once it is", c.Name))
+	case c.HasFinding:
+		return reportNotScheduled(reason.DataCheckFailed, message.Newf("EtcdCluster %q may not have its newest data, so no backup is made or deleted. "+
+			"The schedule resumes once that is resolved", c.Name).Advise(advice.ShowStatus))
 	case c.Fenced:
 		return reportNotScheduled(reason.ClusterNotReady,
 			message.Newf("A move has stopped the writes of EtcdCluster %q. Backups are made once it accepts writes", c.Name))
@@ -62,7 +65,9 @@ func Next(o Observation, now time.Time) Decision {
 	if d.Action == None {
 		o.dropOutdated(&d)
 	}
-	if d.Action == None {
+	if c.IsUnchecked { // An old backup may turn out to be the only one with the newest data.
+		d.Message = d.Message.Note("Retention waits until the cluster's data is compared with its store")
+	} else if d.Action == None {
 		o.pruneExpired(&d, now)
 	}
 	if d.Action == None {

@@ -59,6 +59,8 @@ type Cluster struct {
 	Hibernated bool
 	// Fenced is true while a move to or from the cluster has stopped its writes.
 	Fenced bool
+	// HasFinding is true if a cold start has found that the data may not be the newest. IsUnchecked is true until that is known.
+	HasFinding, IsUnchecked bool
 	// Restored is true if a restore has replaced or is replacing the data, so that earlier backups do not cover it.
 	Restored bool
 }

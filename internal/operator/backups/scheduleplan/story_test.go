@@ -24,7 +24,7 @@ import (
 //
 //	slots 0 * * * *              zone Europe/Berlin      created 2026-11-28T10:00
 //	malformed timeZone "Mars"..  suspended  immediate  deadline 1h  deleting
-//	no-cluster  unformed  hibernated  fenced  restored
+//	no-cluster  unformed  hibernated  fenced  restored  finding  unchecked-data
 //	keep last=2 daily=7 failed=1 within=72h
 //	since 2026-11-28T10:00       the settings changed
 //	made 2026-11-28T03:00        the status records a slot
@@ -118,6 +118,10 @@ func (s *story) applyInput(key, value string) {
 		s.Cluster = Cluster{Name: "demo"}
 	case "unformed":
 		s.Cluster.Formed = false
+	case "finding":
+		s.Cluster.HasFinding = true
+	case "unchecked-data":
+		s.Cluster.IsUnchecked = true
 	case "fenced":
 		s.Cluster.Fenced = true
 	case "hibernated":

@@ -24,6 +24,8 @@ type Record struct {
 	OutvotedMembers []etcd.MemberID
 	// Rewind is set if the cluster went back in time. The controller updates it with History before it plans.
 	Rewind *Rewind
+	// HadFinding is the result of Cluster.HasFinding in the previous reconcile.
+	HadFinding bool
 	// Fence is the result of Cluster.Fence in the previous reconcile.
 	Fence etcd.Fence
 	// CompletedRotation is the value of the annotation etcd.quorate.dev/rotate-ca for which the CAs were last replaced.
