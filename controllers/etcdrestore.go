@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -83,7 +84,7 @@ func (r *EtcdRestoreReconciler) confirmFailure(ctx context.Context, restore *v1a
 		return false, client.IgnoreNotFound(err)
 	}
 	return live.Status.ClusterID == cached.Status.ClusterID && equality.Semantic.DeepEqual(live.Status.Record.Restore, cached.Status.Record.Restore) &&
-		resource.SurvivorRestore(live).Name != restore.Name, nil
+		slices.Equal(live.Status.Record.RolledBack, cached.Status.Record.RolledBack) && resource.SurvivorRestore(live).Name != restore.Name, nil
 }
 
 // observeProgress observes the cluster as EtcdClusterReconciler does. It returns the progress of the restore and the

@@ -26,6 +26,7 @@ const (
 	//
 	// For an EtcdBackupSchedule: there is no EtcdCluster with this name. No backup is created or deleted.
 	ClusterNotFound Reason = "ClusterNotFound"
-	// AlreadyRestored: an EtcdRestore with this name has already replaced the data with that cluster ID. This one never runs.
+	// AlreadyRestored: an EtcdRestore with this name has already replaced the data with that cluster ID, according to the
+	// timeline or to the mark on the old volumes. This one never runs.
 	AlreadyRestored Reason = "AlreadyRestored"
 )

@@ -31,6 +31,13 @@ type ClusterRecord struct {
 	// +optional
 	Restore *RestoreRecord `json:"restore,omitempty"`
 
+	// UIDs of the last EtcdRestores that were rolled back, or have returned to older volumes. Their marks are removed from the volumes.
+	// +kubebuilder:validation:MaxItems=8
+	// +kubebuilder:validation:items:MaxLength=64
+	// +listType=atomic
+	// +optional
+	RolledBack []string `json:"rolledBack,omitempty"`
+
 	// The requests to restart all members that the operator has seen.
 	// +optional
 	Restart *RestartRecord `json:"restart,omitempty"`

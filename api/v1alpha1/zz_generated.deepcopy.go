@@ -512,6 +512,11 @@ func (in *ClusterRecord) DeepCopyInto(out *ClusterRecord) {
 		*out = new(RestoreRecord)
 		(*in).DeepCopyInto(*out)
 	}
+	if in.RolledBack != nil {
+		in, out := &in.RolledBack, &out.RolledBack
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	if in.Restart != nil {
 		in, out := &in.Restart, &out.Restart
 		*out = new(RestartRecord)

@@ -34,7 +34,11 @@ const (
 )
 
 // expected is the data that the cluster served at three moments.
-type expected struct{ AtBackup, InArchive, AtEnd contents }
+type expected struct {
+	AtBackup, InArchive, AtEnd contents
+	// IsSuperseded is true if the volume has storedProvenance. Earlier fixtures have no provenance.
+	IsSuperseded bool
+}
 
 type contents struct {
 	Revision    int64
@@ -62,6 +66,7 @@ func testFixture(t *testing.T, file string) {
 	runTar(t, "--extract", "--file="+file, "--directory="+dir)
 	var want expected
 	must(t, json.Unmarshal(readFile(t, dir, expectedFile), &want))
+	t.Run("provenance", func(t *testing.T) { assertProvenance(t, dir, want.IsSuperseded) })
 	t.Run("volume", func(t *testing.T) { assertServes(t, dir, want.AtEnd) })
 
 	st, keys := openStore(t, dir), loadKeys(t, dir)

@@ -76,6 +76,8 @@ func writeHistory(t *testing.T, dir string) (want expected) {
 	must(t, err)
 	want.InArchive = change("c", "b")
 	want.AtEnd = change("d", "c")
+	recordProvenance(t, cluster)
+	want.IsSuperseded = true
 	return want
 }
 

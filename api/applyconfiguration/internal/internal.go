@@ -475,6 +475,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: rewind
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Rewind
+    - name: rolledBack
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
     - name: usersManaged
       type:
         scalar: boolean

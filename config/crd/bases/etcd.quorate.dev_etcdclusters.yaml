@@ -4709,6 +4709,13 @@ spec:
                     - clusterID
                     - revision
                     type: object
+                  rolledBack:
+                    items:
+                      maxLength: 64
+                      type: string
+                    maxItems: 8
+                    type: array
+                    x-kubernetes-list-type: atomic
                   usersManaged:
                     type: boolean
                   version:

@@ -17,6 +17,8 @@ var (
 		givesUp)
 	DeleteRestore = define("DeleteRestore", "To do without EtcdRestore {restore}, or to make way for another one, delete it, also from git",
 		kubectl("delete "+thatRestore), givesUp)
+	RenameRestore = define("RenameRestore", "Only if you want this restore now, apply it under another name than {restore}",
+		see("docs/restore.md#an-etcdrestore-runs-only-once"), deletes("the writes that the restored data lacks"))
 	ShowRestore         = define("ShowRestore", "The status of EtcdRestore {restore} says why, and what to do", kubectl("describe "+thatRestore))
 	BackUpWithoutQuorum = define("BackUpWithoutQuorum", "To save that data first, back up a member without a quorum", plugin("backup {cluster} --without-quorum"))
 	SkipRunningBackup   = define("SkipRunningBackup", "If you do not need EtcdBackup {backup}, delete it", kubectl("delete etcdbackup."+group+" {backup}"),
@@ -38,10 +40,11 @@ var (
 	ApplyRestoreAgain = define("ApplyRestoreAgain", "To restore a backup, apply an EtcdRestore with spec.replacesClusterID: \"{id}\"",
 		see("docs/restore.md#in-place-restore"), givesUp)
 	ReapplyCluster     = define("ReapplyCluster", "To use the later volumes, "+retainVolumes+"Then "+reapplyCluster, givesUp)
-	ReturnToOldVolumes = define("ReturnToOldVolumes", "To return to the older data, "+retainVolumes+
-		"Remove the annotation etcd.quorate.dev/superseded-by-epoch from PVC {pvcs...}. Then "+reapplyCluster, givesUp)
-	UseOlderPVCs = define("UseOlderPVCs", "To use the older PVCs, "+retainVolumes+"Remove their annotation etcd.quorate.dev/superseded-by-epoch, "+
-		"if they have it. Then delete this EtcdCluster and the newer PVCs, and apply its manifest again", deletes("the newer PVCs"))
+	ReturnToOldVolumes = define("ReturnToOldVolumes", "To continue with the older data in PVC {pvcs...}, recover from it. "+
+		"In git, add an EtcdRestore with spec.source: Survivor and spec.replacesClusterID: \"{id}\"", plugin("restore {cluster} --survivor"),
+		deletes("the old volumes except the one with the most complete log"))
+	UseOlderPVCs = define("UseOlderPVCs", "To continue with the data in the older PVCs, recover from it", plugin("restore {cluster} --survivor"),
+		deletes("the old volumes except the one with the most complete log"))
 )
 
 // These steps have no command, because deleting the EtcdCluster before Quorate has released its PVCs would delete them.

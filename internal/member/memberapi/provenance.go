@@ -27,6 +27,8 @@ type Provenance struct {
 	Finding *Finding `json:"finding,omitempty"`
 	// SupersededBy is the in-place restore that replaces this volume, or nil.
 	SupersededBy *Supersession `json:"supersededBy,omitempty"`
+	// UnneededRestores names the EtcdRestores that have failed because this timeline had a quorum. They never run.
+	UnneededRestores []string `json:"unneededRestores,omitempty"`
 }
 
 // Holds reports whether etcd must not start on the volume.
@@ -41,6 +43,8 @@ func (p Provenance) ConcernsCluster() bool {
 type Supersession struct {
 	Name string `json:"name"`
 	UID  string `json:"uid"`
+	// Earlier is the mark that the volume already had, or nil. It applies again if this restore is rolled back.
+	Earlier *Supersession `json:"earlier,omitempty"`
 }
 
 // VolumeIdentity tells a volume from its copies.

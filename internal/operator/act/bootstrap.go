@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/google/uuid"
 
@@ -161,7 +162,9 @@ func (a *Actor) discardBootstrap(ctx context.Context, s *Scope, step action.Disc
 // recordFormed confirms the cluster ID against live state and records it. A recorded ID changes only between the
 // timelines before and after a recovery from a survivor.
 func (a *Actor) recordFormed(ctx context.Context, s *Scope, step action.RecordFormed) error {
-	if id := s.Cluster.Status.ClusterID; id != "" && !isOwnTimeline(s.Cluster, step.ClusterID.String()) && !isRecoveredFrom(step.Timeline, id) {
+	id := s.Cluster.Status.ClusterID
+	hasReplaced := slices.ContainsFunc(step.Timeline.Replaced, func(replaced etcd.ClusterID) bool { return replaced.String() == id })
+	if id != "" && !isOwnTimeline(s.Cluster, step.ClusterID.String()) && !isRecoveredFrom(step.Timeline, id) && !hasReplaced {
 		return fmt.Errorf("the cluster is recorded as %s", id)
 	}
 	if err := a.verifyClusterID(ctx, s, step.ClusterID); err != nil {

@@ -83,6 +83,9 @@ var handlers = []actionHandler{
 	// action/restore_in_place.go
 	handler((*Actor).verifyBackup),
 	recordingHandler((*Actor).beginRestore),
+	handler((*Actor).recordSupersession),
+	handler((*Actor).liftSupersession),
+	handler((*Actor).recordUnneededRestores),
 	handler((*Actor).supersedeVolumes),
 	recordingHandler((*Actor).switchEpoch),
 	recordingHandler((*Actor).recordEpoch),

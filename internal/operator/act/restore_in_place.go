@@ -2,7 +2,9 @@ package act
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -33,7 +35,8 @@ func (a *Actor) beginRestore(ctx context.Context, s *Scope, step action.BeginRes
 	if r := activeRestore(s.Cluster); r != nil {
 		return fmt.Errorf("EtcdRestore %q is under way", r.Name)
 	}
-	if id := s.Cluster.Status.ClusterID; id != "" && id != restore.Spec.ReplacesClusterID {
+	hasReturnedUnnamed := restore.Spec.ReplacesClusterID == "" && slices.Contains(s.Cluster.Status.Record.RolledBack, step.UID)
+	if id := s.Cluster.Status.ClusterID; id != "" && id != restore.Spec.ReplacesClusterID && !hasReturnedUnnamed {
 		return fmt.Errorf("EtcdRestore %q does not name timeline %s", step.Name, id)
 	}
 	if err := a.checkRecreationForRestore(ctx, s, restore); err != nil {
@@ -49,13 +52,15 @@ func (a *Actor) beginRestore(ctx context.Context, s *Scope, step action.BeginRes
 		record.Backup, record.SHA256, record.OriginUnchecked = s.RestoreFrom.Name, s.RestoreFrom.SHA256, s.RestoreFrom.OriginUnchecked
 		record.Reached = s.RestoreFrom.Reached
 	}
-	if superseded, err := a.findSupersededPVC(ctx, s, step.Epoch); err != nil {
+	if superseded, err := a.findFormerPVC(ctx, s, step, record.Source); err != nil {
 		return err
-	} else if superseded != nil { // This restore resumes one whose record was lost.
+	} else if superseded != nil {
 		record.FormerEpoch = int32(resource.ParsePVCEpoch(s.Cluster.Name, superseded.Name)) //nolint:gosec // at most MaxEpoch
 		record.FormerClusterID = superseded.Annotations[v1alpha1.AnnotationFormed]
 	}
-	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Record.Restore = record })
+	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
+		status.Record.Restore, status.Record.RolledBack = record, withoutRolledBack(status.Record.RolledBack, step.UID)
+	})
 }
 
 // fetchHighestRevision returns the highest revision that a reachable agent reports, or zero.
@@ -69,21 +74,48 @@ func (a *Actor) fetchHighestRevision(ctx context.Context, s *Scope) int64 {
 	return highest
 }
 
-// findSupersededPVC returns a PVC that an unfinished restore to newEpoch has superseded, or nil. It ignores completed
-// restores, because a rollback must not return to data from before them.
-func (a *Actor) findSupersededPVC(ctx context.Context, s *Scope, newEpoch int) (*corev1.PersistentVolumeClaim, error) {
+// findFormerPVC returns a PVC to which a rollback of the new restore returns, or nil if that is the current epoch.
+//
+// A restore from a backup may resume one whose record was lost. It ignores completed restores, because a rollback must
+// not return to data from before them. Only a recovery that asks for that data does.
+func (a *Actor) findFormerPVC(
+	ctx context.Context, s *Scope, step action.BeginRestore, source v1alpha1.RestoreSourceType,
+) (*corev1.PersistentVolumeClaim, error) {
 	pvcs, err := a.listMemberPVCs(ctx, s)
 	if err != nil {
 		return nil, err
 	}
+	if step.ReturnTo != 0 {
+		return selectPVCToReturnTo(s.Cluster, pvcs, step.ReturnTo)
+	}
+
 	for i := range pvcs {
 		annotations := pvcs[i].Annotations
-		if annotations[v1alpha1.AnnotationSuperseded] == strconv.Itoa(newEpoch) && annotations[v1alpha1.AnnotationFormed] != "" &&
-			annotations[v1alpha1.AnnotationKeptUntil] == "" {
+		isSuperseded := annotations[v1alpha1.AnnotationSuperseded] == strconv.Itoa(step.Epoch) && annotations[v1alpha1.AnnotationFormed] != ""
+		if source == v1alpha1.RestoreSourceBackup && isSuperseded && annotations[v1alpha1.AnnotationKeptUntil] == "" {
 			return &pvcs[i], nil
 		}
 	}
 	return nil, nil
+}
+
+// selectPVCToReturnTo returns a PVC of an earlier epoch. It prefers one that names its cluster ID.
+func selectPVCToReturnTo(c *v1alpha1.EtcdCluster, pvcs []corev1.PersistentVolumeClaim, epoch int) (*corev1.PersistentVolumeClaim, error) {
+	if c.Status.ClusterID != "" {
+		return nil, errors.New("the cluster has formed on its latest volumes")
+	}
+
+	var selected *corev1.PersistentVolumeClaim
+	for i := range pvcs {
+		isCandidate := resource.ParsePVCEpoch(c.Name, pvcs[i].Name) == epoch
+		if isCandidate && (selected == nil || pvcs[i].Annotations[v1alpha1.AnnotationFormed] != "") {
+			selected = &pvcs[i]
+		}
+	}
+	if selected == nil {
+		return nil, errors.New("the PVCs from before the last restore no longer exist")
+	}
+	return selected, nil
 }
 
 // completeRestore records that the restored cluster is serving, and annotates the superseded PVCs with their expiry time.

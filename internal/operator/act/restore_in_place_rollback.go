@@ -31,16 +31,22 @@ func (a *Actor) rollBackRestore(ctx context.Context, s *Scope, step action.RollB
 		if r.FormerEpoch == r.Epoch {
 			pvcs = nil // There are no volumes to return to, so all PVCs stay unchanged.
 		}
+	}
+	if switched && r.Source == v1alpha1.RestoreSourceBackup { // A recovery has not created these PVCs, and keeps them.
 		if err := a.expireCurrentPVCs(ctx, s, pvcs); err != nil {
 			return err
 		}
 	}
 	for i := range pvcs {
-		if pvcs[i].Annotations[v1alpha1.AnnotationSuperseded] != strconv.Itoa(int(r.Epoch)) {
-			continue // Match by epoch, not by UID: this restore may have resumed an EtcdRestore whose record was lost.
+		// Match by epoch, not by UID: this restore may have resumed an EtcdRestore whose record was lost.
+		isSuperseded := pvcs[i].Annotations[v1alpha1.AnnotationSuperseded] == strconv.Itoa(int(r.Epoch))
+		wouldExpireInUse := resource.ParsePVCEpoch(s.Cluster.Name, pvcs[i].Name) == step.To && pvcs[i].Annotations[v1alpha1.AnnotationKeptUntil] != ""
+		if !isSuperseded && !wouldExpireInUse {
+			continue
 		}
 		err := a.annotatePVC(ctx, &pvcs[i], func(annotations map[string]string) {
 			delete(annotations, v1alpha1.AnnotationSuperseded)
+			delete(annotations, v1alpha1.AnnotationKeptUntil)
 		})
 		if err != nil {
 			return err
@@ -51,7 +57,7 @@ func (a *Actor) rollBackRestore(ctx context.Context, s *Scope, step action.RollB
 			status.Record.Bootstrap = nil
 		}
 		status.Record.Epoch, status.ClusterID = r.FormerEpoch, r.FormerClusterID
-		status.Record.Restore = nil
+		status.Record.Restore, status.Record.RolledBack = nil, withRolledBack(status.Record.RolledBack, r.UID)
 	})
 }
 

@@ -11,8 +11,8 @@ import (
 
 // stoppingSteps has the actions after which members start again that were serving just before, by name.
 var stoppingSteps = map[string]state.Step{
-	action.Describe(action.RestartMember{}).Name: state.StepRestart,
-	"LiftSupersession":                           state.StepRollback,
+	action.Describe(action.RestartMember{}).Name:    state.StepRestart,
+	action.Describe(action.LiftSupersession{}).Name: state.StepRollback,
 }
 
 // readRecord returns the state that the operator has persisted in the cluster's status.
@@ -33,6 +33,7 @@ func readRecord(c *v1alpha1.EtcdCluster) state.Record {
 	r.Version, r.Fence = c.Status.Record.Version, parseMemberID(c.Status.Record.Fence).Fence()
 	r.HadFinding = c.Status.Record.DataCheck == v1alpha1.DataCheckFailed
 	r.Epoch, r.Timeline = resource.Epoch(c), resource.TimelineFromAPI(c.Status.Timeline)
+	r.RolledBack = c.Status.Record.RolledBack
 	if restore := c.Status.Record.Restore; restore != nil {
 		r.Restore = &state.RestoreRecord{
 			Name: restore.Name, UID: restore.UID, FromSurvivor: restore.Source == v1alpha1.RestoreSourceSurvivor,

@@ -9,8 +9,11 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -26,6 +29,7 @@ func (o *Observer) observeRestores(ctx context.Context, c *v1alpha1.EtcdCluster,
 	if err := o.Cached.List(ctx, list, client.InNamespace(c.Namespace), objectcache.OfCluster(c.Name)); err != nil {
 		return fmt.Errorf("list EtcdRestores: %w", err)
 	}
+	res.Observation.UnneededRestores = findUnneededRestores(c, list.Items)
 	candidates := slices.DeleteFunc(list.Items, func(r v1alpha1.EtcdRestore) bool {
 		return r.Spec.DryRun || r.IsFinished() || res.Observation.JudgeRestore(NewRestoreRequest(&r)) != state.RestoreAllowed
 	})
@@ -42,6 +46,20 @@ func (o *Observer) observeRestores(ctx context.Context, c *v1alpha1.EtcdCluster,
 	}
 	res.Observation.RestoreRequest, res.RestoreFrom = r, from
 	return err
+}
+
+// findUnneededRestores returns the names for Observation.UnneededRestores, in order.
+func findUnneededRestores(c *v1alpha1.EtcdCluster, restores []v1alpha1.EtcdRestore) (names []string) {
+	for _, r := range restores {
+		failed := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionFailed)
+		wasUnneeded := failed != nil && failed.Reason == string(reason.QuorumAvailable) && r.Spec.ReplacesClusterID == c.Status.ClusterID
+		isGenerated := metav1.IsControlledBy(&r, c) || r.Labels[v1alpha1.LabelCreatedBy] == v1alpha1.CreatedByPlugin
+		if wasUnneeded && !isGenerated {
+			names = append(names, r.Name)
+		}
+	}
+	slices.Sort(names)
+	return names
 }
 
 // findSupersedingRestore returns a restore from a backup that was created after the given restore from a
@@ -77,7 +95,7 @@ func selectRestore(restores []v1alpha1.EtcdRestore, record *v1alpha1.RestoreReco
 // NewRestoreRequest returns the parts of a request that the EtcdRestore itself determines.
 func NewRestoreRequest(r *v1alpha1.EtcdRestore) *state.RestoreRequest {
 	request := &state.RestoreRequest{
-		Name: r.Name, UID: string(r.UID), ReplacesClusterID: parseClusterID(r.Spec.ReplacesClusterID),
+		Name: r.Name, UID: string(r.UID), ReplacesClusterID: parseClusterID(r.Spec.ReplacesClusterID), HasBegun: r.Status.StartTime != nil,
 		FromSurvivor: r.Spec.Source == v1alpha1.RestoreSourceSurvivor, FromPlugin: r.Labels[v1alpha1.LabelCreatedBy] == v1alpha1.CreatedByPlugin,
 		BackupSource: state.BackupSource{OriginUnchecked: r.Spec.Backup != nil && r.Spec.Backup.BackupName == ""}, // until its store is observed
 	}

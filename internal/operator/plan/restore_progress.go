@@ -13,7 +13,7 @@ func RestoreProgressOf(desired state.Desired, observation state.Observation) dec
 		return decision.RestoreProgress{Step: "Checking"}
 	case c.Record.Epoch < record.Epoch, record.FromSurvivor && record.ChosenSurvivor == 0:
 		return decision.RestoreProgress{Step: "Stopping"}
-	case c.HasQuorum():
+	case c.HasQuorumAs(c.FollowRecoveries(c.Record.ClusterID).ID), c.HasQuorum(): // The status may not have the survivor's ID yet.
 		return decision.RestoreProgress{Step: "Starting", Percent: min(100, 100*c.CountHealthyVoters()/c.Replicas)}
 	case !record.FromSurvivor && c.Record.Bootstrap != nil:
 		return decision.RestoreProgress{Step: "Starting"}

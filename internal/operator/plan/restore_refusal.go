@@ -15,6 +15,7 @@ import (
 func RestoreRefusal(o *state.Observation, request *state.RestoreRequest) *decision.RestoreStatus {
 	remove := advice.DeleteRestore.With("restore", request.Name).Proven()
 	reapply := advice.ApplyRestoreAgain.With("id", o.TimelineToReplace()).Proven()
+	rename := advice.RenameRestore.With("restore", request.Name).Proven()
 	switch o.JudgeRestore(request) {
 	case state.RestoreUndecided:
 		if o.TimelineToReplace() == 0 {
@@ -32,6 +33,13 @@ func RestoreRefusal(o *state.Observation, request *state.RestoreRequest) *decisi
 	case state.RestoreUnneeded:
 		return &decision.RestoreStatus{Blocked: true, Failed: true, Reason: reason.QuorumAvailable, Message: message.New(
 			"The cluster had a quorum, so no recovery was needed. This EtcdRestore will not run, even if quorum is lost later", remove)}
+	case state.RestoreUnneededBefore:
+		return &decision.RestoreStatus{Blocked: true, Failed: true, Reason: reason.QuorumAvailable, Message: message.New(
+			"An EtcdRestore of this name was applied while the cluster had a quorum. It was not meant for this outage, and will not run", remove, rename)}
+	case state.RestoreRepeated:
+		return &decision.RestoreStatus{Blocked: true, Failed: true, Reason: reason.AlreadyRestored, Message: message.New(
+			"An EtcdRestore of this name has already run, and the cluster is back on the volumes from before it. "+
+				"This EtcdRestore changes nothing and will not run", remove, rename)}
 	default:
 		return nil
 	}

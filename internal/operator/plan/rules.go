@@ -38,6 +38,8 @@ var preconditionRules = []rule{
 	{"acquireOwnership", objects.AcquireOwnership},
 	// Protect PVCs and CAs from garbage collection if spec.storage.whenDeleted is Retain, even while paused.
 	{"retainPVCs", objects.RetainPVCs},
+	// Remove the marks of a restore that was rolled back from the old volumes, so that their members start.
+	{"liftSupersession", lifecycle.LiftSupersession},
 	// Record requests to restart all members, before a later rule can recreate the StatefulSet that holds one.
 	{"recordRestartRequests", maintenance.RecordRestartRequests},
 	// Record the patch that was chosen for a line in spec.version.
@@ -68,6 +70,8 @@ var preconditionRules = []rule{
 var restoreRules = []rule{
 	// Stop all members and switch to new PVCs for an EtcdRestore, or roll that back.
 	{"restoreInPlace", lifecycle.RestoreInPlace},
+	// Record on the volumes which recoveries have found a quorum, so that they cannot run in a later outage.
+	{"recordUnneededRestores", lifecycle.RecordUnneededRestores},
 }
 
 // certificateRules provide the Secrets that every pod mounts.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/sim"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -50,7 +51,7 @@ var lastResortPattern = regexp.MustCompile(`(?i)\bdelete (?:(?:the|its|this|that
 
 // requireNoDiagnosisFromSlowAnswer lets the linearizable read, each agent, and both together time out once. It verifies
 // that no message then gains advice of last resort, that the status is consistent, and that only advice waits for the
-// outage to last.
+// outage to last. The exception is a restore that has seen no volume yet.
 func requireNoDiagnosisFromSlowAnswer(t *testing.T, desired state.Desired, o state.Observation) {
 	t.Helper()
 	before := adviceOf(desired, o)
@@ -68,7 +69,9 @@ func requireNoDiagnosisFromSlowAnswer(t *testing.T, desired state.Desired, o sta
 			lasting := plan.Next(desired, slow)
 			slow.OutageIsNew = true
 			d := plan.Next(desired, slow)
-			if !reflect.DeepEqual(d.Action, lasting.Action) {
+			_, beginsRestore := lasting.Action.(action.BeginRestore)
+			awaitsMarks := beginsRestore && !slices.ContainsFunc(slow.Members, state.Member.HasFormedVolume)
+			if !reflect.DeepEqual(d.Action, lasting.Action) && !awaitsMarks {
 				t.Errorf("the age of an outage changes the action from %v to %v", d.Action, lasting.Action)
 			}
 			if _, err := sim.CheckStatus(desired, slow, d); err != nil {

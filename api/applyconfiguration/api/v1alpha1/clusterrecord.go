@@ -24,6 +24,8 @@ type ClusterRecordApplyConfiguration struct {
 	Epoch *int32 `json:"epoch,omitempty"`
 	// The current or most recent EtcdRestore.
 	Restore *RestoreRecordApplyConfiguration `json:"restore,omitempty"`
+	// UIDs of the last EtcdRestores that were rolled back, or have returned to older volumes. Their marks are removed from the volumes.
+	RolledBack []string `json:"rolledBack,omitempty"`
 	// The requests to restart all members that the operator has seen.
 	Restart *RestartRecordApplyConfiguration `json:"restart,omitempty"`
 	// Whether the PVCs may have the EtcdCluster as their owner, so that they are deleted with
@@ -106,6 +108,16 @@ func (b *ClusterRecordApplyConfiguration) WithEpoch(value int32) *ClusterRecordA
 // If called multiple times, the Restore field is set to the value of the last call.
 func (b *ClusterRecordApplyConfiguration) WithRestore(value *RestoreRecordApplyConfiguration) *ClusterRecordApplyConfiguration {
 	b.Restore = value
+	return b
+}
+
+// WithRolledBack adds the given value to the RolledBack field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the RolledBack field.
+func (b *ClusterRecordApplyConfiguration) WithRolledBack(values ...string) *ClusterRecordApplyConfiguration {
+	for i := range values {
+		b.RolledBack = append(b.RolledBack, values[i])
+	}
 	return b
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/internal/operator/plan/list"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // VerifyBackup starts the Job that reads a whole backup before the cluster is stopped to restore it.
@@ -18,12 +19,43 @@ func (a VerifyBackup) describe() Description {
 // BeginRestore records in the status that an EtcdRestore is in progress.
 type BeginRestore struct {
 	Name, UID string
-	// Epoch is the epoch of the volumes that will store the restored data.
+	// Epoch is the epoch of the volumes that will store the restored data. For a recovery from a survivor, it is the
+	// current epoch.
 	Epoch int
+	// ReturnTo is the earlier epoch whose volumes a recovery from a survivor uses, or zero.
+	ReturnTo int
 }
 
 func (a BeginRestore) describe() Description {
+	if a.ReturnTo != 0 {
+		return Description{Name: "BeginRestore", Target: fmt.Sprintf("%s from epoch %d", a.Name, a.ReturnTo)}
+	}
 	return Description{Name: "BeginRestore", Target: fmt.Sprintf("%s with epoch %d", a.Name, a.Epoch)}
+}
+
+// RecordSupersession writes the mark of the restore in progress onto the old volumes, before their pods stop. It is a
+// background action, so that a volume that cannot be written does not delay the restore.
+type RecordSupersession struct{ Writes []state.ProvenanceWrite }
+
+func (a RecordSupersession) describe() Description {
+	members := WrittenMembers(a.Writes)
+	return Description{Name: "RecordSupersession", Target: list.Join(members), Members: members, Deferrable: true, Background: true}
+}
+
+// LiftSupersession removes the marks of restores that were rolled back. A member that nothing else holds then starts.
+type LiftSupersession struct{ Writes []state.ProvenanceWrite }
+
+func (a LiftSupersession) describe() Description {
+	members := WrittenMembers(a.Writes)
+	return Description{Name: "LiftSupersession", Target: list.Join(members), Members: members, Deferrable: true, Background: true}
+}
+
+// RecordUnneededRestores writes onto volumes which EtcdRestores have failed because the cluster had a quorum.
+type RecordUnneededRestores struct{ Writes []state.ProvenanceWrite }
+
+func (a RecordUnneededRestores) describe() Description {
+	members := WrittenMembers(a.Writes)
+	return Description{Name: "RecordUnneededRestores", Target: list.Join(members), Members: members, Deferrable: true, Background: true}
 }
 
 // SupersedeVolumes annotates the current PVCs with the epoch that replaces them.

@@ -147,8 +147,8 @@ func describeSuccessor(c *state.Cluster, finding *memberapi.Finding) string {
 	successor := finding.Successor
 	if successor.Timeline == 0 {
 		restore := "An in-place restore"
-		if marked, found := list.First(c.Members, func(m state.Member) bool { return m.Provenance().SupersededBy != nil }); found {
-			restore = fmt.Sprintf("EtcdRestore %q", marked.Provenance().SupersededBy.Name)
+		if marked, found := c.SupersededMember(); found {
+			restore = fmt.Sprintf("EtcdRestore %q", c.Supersession(marked).Name)
 		}
 		return restore + " has moved the cluster from these volumes to others. They have the data from before it, and none of the later writes."
 	}

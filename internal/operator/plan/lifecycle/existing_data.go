@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/membership"
@@ -25,6 +26,9 @@ func AdoptExistingData(c *state.Cluster) *decision.Decision {
 	}
 	clusterID := cmp.Or(c.Record.ClusterID, evidence[0].ClusterID)
 	latest := c.FollowRecoveries(clusterID)
+	if restored, found := findRestoredTimeline(c, evidence); found {
+		latest = restored
+	}
 	conflicting := list.Filter(evidence, func(e state.FormedEvidence) bool {
 		return e.ClusterID != latest.ID && !c.HasEndedBy(e.ClusterID, latest)
 	})
@@ -47,12 +51,23 @@ func AdoptExistingData(c *state.Cluster) *decision.Decision {
 	return recordTimeline(c, latest.ID, evidence)
 }
 
+// findRestoredTimeline returns the timeline of an in-place restore that the status has forgotten, once the user has bound its volumes
+// to the pods. Every member must have answered, and no volume may have another timeline.
+func findRestoredTimeline(c *state.Cluster, evidence []state.FormedEvidence) (timeline.Record, bool) {
+	candidate := c.ReportedTimeline(evidence[0].ClusterID)
+	isUnanimous := len(state.MembersWithoutReport(c.ExpectedMembers())) == 0 &&
+		!slices.ContainsFunc(evidence, func(e state.FormedEvidence) bool { return e.ClusterID != candidate.ID })
+	return candidate, isUnanimous && c.IsFormed() && slices.Contains(candidate.Replaced, c.Record.ClusterID)
+}
+
 // recordTimeline updates the status, which only caches the volumes' timeline. It returns nil if the status is current.
 func recordTimeline(c *state.Cluster, id etcd.ClusterID, evidence []state.FormedEvidence) *decision.Decision {
 	var format string
 	switch {
 	case !c.IsFormed():
 		format = "The cluster was formed before, and its data is used again: %s belongs to cluster %s."
+	case id != c.Record.ClusterID && !c.ReportedTimeline(id).RecoveredFrom(c.Record.ClusterID):
+		format = "The cluster is on the volumes of a later restore: %s has the timeline and cluster ID %s."
 	case id != c.Record.ClusterID:
 		format = "The cluster was recovered from a survivor: %s has the new timeline and cluster ID %s."
 	case id != c.Record.Timeline.ID && c.ReportedTimeline(id).ID == id:

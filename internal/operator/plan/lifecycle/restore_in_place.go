@@ -20,6 +20,8 @@ import (
 func RestoreInPlace(c *state.Cluster) *decision.Decision {
 	record := c.Record.Restore
 	switch {
+	case record.IsReturning():
+		return returnToOldVolumes(c, record, fmt.Sprintf("EtcdRestore %q recovers the older data", record.Name))
 	case record.InProgress() && record.FromSurvivor:
 		return nil
 	case record.InProgress() && c.Record.Epoch < record.Epoch:
@@ -46,6 +48,9 @@ func RestoreInPlace(c *state.Cluster) *decision.Decision {
 // why the EtcdRestore waits.
 func beginRestore(c *state.Cluster) *decision.Decision {
 	request := c.RestoreRequest
+	if d := beginReturn(c); d != nil {
+		return d
+	}
 	if d := checkNoAbandonedRestore(c); d != nil && !mustReadPVCsFirst(c) {
 		return d
 	}
@@ -56,7 +61,7 @@ func beginRestore(c *state.Cluster) *decision.Decision {
 		return decision.Act(action.VerifyBackup{Restore: request.Name}, reason.VerifyingBackup,
 			fmt.Sprintf("A Job verifies the backup %s before the cluster is stopped for it.", request.BackupSource.Location))
 	}
-	if request.Verification.State != state.JobSucceeded || backupToAwait(c, request) != "" {
+	if request.Verification.State != state.JobSucceeded || backupToAwait(c, request) != "" || mayHaveUnreadMarks(c) {
 		return nil
 	}
 	return decision.Act(action.BeginRestore{Name: request.Name, UID: request.UID, Epoch: nextEpoch(c)}, reason.Restoring,
@@ -127,6 +132,9 @@ func stopForRestore(c *state.Cluster, record *state.RestoreRecord) *decision.Dec
 				return d
 			}
 		}
+		if d := markOldVolumes(c, record); d != nil {
+			return d
+		}
 		return decision.Act(action.ScaleStatefulSet{From: c.StatefulSetReplicas, To: 0}, reason.StoppingForRestore,
 			fmt.Sprintf("EtcdRestore %q stops all members to replace their data. The old volumes are kept.", record.Name))
 	}
@@ -166,10 +174,14 @@ func switchVolumes(c *state.Cluster, record *state.RestoreRecord) *decision.Deci
 		}
 		return nil
 	}
+	return returnToOldVolumes(c, record, fmt.Sprintf("EtcdRestore %q was deleted before the cluster had formed again", record.Name))
+}
+
+// returnToOldVolumes stops the pods on the volumes of the current epoch, and then ends the recorded restore on the former ones.
+func returnToOldVolumes(c *state.Cluster, record *state.RestoreRecord, cause string) *decision.Decision {
 	if c.StatefulSetReplicas > 0 && !c.StatefulSetEpochDiffers {
-		return decision.Act(action.ScaleStatefulSet{From: c.StatefulSetReplicas, To: 0}, reason.RollingBackRestore, fmt.Sprintf(
-			"EtcdRestore %q was deleted before the cluster had formed again. Returning to the volumes from before the restore.",
-			record.Name))
+		return decision.Act(action.ScaleStatefulSet{From: c.StatefulSetReplicas, To: 0}, reason.RollingBackRestore,
+			cause+". Returning to the volumes from before the restore.")
 	}
 	if d := awaitAllPodsStopped(c, record); d != nil {
 		return d

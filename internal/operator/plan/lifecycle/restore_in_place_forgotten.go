@@ -86,7 +86,7 @@ func checkNoAbandonedRestore(c *state.Cluster) *decision.Decision {
 	}
 	return decision.Blocked(reason.VolumesSuperseded, fmt.Sprintf(format, oldPVCs[0].ClusterID),
 		advice.ApplyRestoreAgain.With("id", c.TimelineToReplace()).Proven(),
-		advice.ReturnToOldVolumes.With("pvcs", list.Join(epochPVCNames(c.SupersededPVCs()))).Proven())
+		advice.ReturnToOldVolumes.With("pvcs", list.Join(epochPVCNames(c.SupersededPVCs())), "id", c.TimelineToReplace()).Proven())
 }
 
 // awaitRestoreResumption reserves the new volumes for a restore whose record was lost, until its EtcdRestore can
@@ -111,13 +111,10 @@ func awaitRestoreResumption(c *state.Cluster) *decision.Decision {
 // checkNoOlderEpochData blocks a bootstrap while volumes from before a restore exist. Regardless of their annotations,
 // they may have the latest data.
 func checkNoOlderEpochData(c *state.Cluster) *decision.Decision {
-	oldPVCs := list.Filter(c.OtherEpochPVCs, func(pvc state.EpochPVC) bool { return pvc.Bound && !pvc.Deleting && pvc.Epoch < c.Record.Epoch })
+	oldPVCs := c.OlderPVCs()
 	if len(oldPVCs) == 0 || c.Record.Restore.InProgress() {
 		return nil
 	}
-	newestEpoch := slices.MaxFunc(oldPVCs, func(a, b state.EpochPVC) int { return a.Epoch - b.Epoch }).Epoch
-	// Name only the newest of these epochs. The annotations of earlier ones keep them out of use.
-	oldPVCs = list.Filter(oldPVCs, func(pvc state.EpochPVC) bool { return pvc.Epoch == newestEpoch })
 	return decision.Blocked(reason.VolumeMismatch, fmt.Sprintf(
 		"No new cluster is formed, because PVC %s from before a restore may have data, and no cluster has formed on the newer PVC %s",
 		list.JoinQuoted(epochPVCNames(oldPVCs)), list.JoinQuoted(state.PVCNames(list.Filter(c.Members, state.HasPVC)))),

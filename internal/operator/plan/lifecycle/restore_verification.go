@@ -37,6 +37,9 @@ func VerificationStatus(c *state.Cluster, request *state.RestoreRequest) decisio
 	case verification.State == state.JobSucceeded && backupToAwait(c, request) != "":
 		return decision.Wait(reason.WaitingForBackup, fmt.Sprintf("EtcdBackup %q is still saving the data that this restore replaces. "+
 			"The restore begins once it has ended", request.RunningBackup)).Advise(advice.SkipRunningBackup.With("backup", request.RunningBackup)).AsRestoreStatus(c)
+	case verification.State == state.JobSucceeded && mayHaveUnreadMarks(c):
+		return decision.RestoreStatus{Reason: reason.PodsStarting,
+			Message: message.New("No member answers yet. The restore waits up to 30 seconds for one, whose volume shows whether it has run before")}
 	case !c.IsFormed() || !c.HasQuorum():
 		return decision.RestoreStatus{Reason: reason.VerifyingBackup, Message: message.Newf("Verifying the backup %s", request.BackupSource.Location)}
 	default:

@@ -10,12 +10,16 @@ import (
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
+	"github.com/quorate/quorate/internal/operator/plan/lifecycle"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // SurvivorDryRun describes the possible survivors, and the data that may be lost.
 func SurvivorDryRun(c *state.Cluster, request *state.RestoreRequest) decision.RestoreStatus {
+	if preview := lifecycle.ReturnDryRun(c); preview != nil {
+		return *preview
+	}
 	if !c.IsFormed() || c.HasQuorum() {
 		return decision.RestoreStatus{Reason: reason.DryRunBlocked, Message: message.New("It would do nothing: the cluster has a quorum, or was never formed")}
 	}

@@ -44,3 +44,32 @@ func (n *node) restoreAPIObjects(inBackup bool) {
 		n.pvc, n.markedMember, n.markedCluster, n.size, n.expanding = pvcBound, n.backedUpMember, 1, 1, false
 	}
 }
+
+// addForgottenRestore adds the fault that restores the API server to the time before all in-place restores. It is enabled
+// only if those have marked every volume of that time, because an agent that was down gets no mark.
+func (s *State) addForgottenRestore(out *transitions) {
+	r, _ := s.restore.(inPlaceRestore)
+	for _, n := range r.volumes[1].nodes {
+		if !r.completed || n.marks&^r.rolledBack == 0 || n.markedCluster == 0 {
+			return
+		}
+	}
+	s.addTransition(out, apiServerRestored, 0, (*State).forgetRestores)
+}
+
+// forgetRestores resets the record, the StatefulSet and the PVCs to the first epoch, and starts the pods again.
+func (s *State) forgetRestores() {
+	s.pending, s.recovery = operation{}, survivorRecovery{}
+	for i := range s.nodes {
+		s.nodes[i].pod = podAbsent
+	}
+
+	s.updateRestore(func(r *inPlaceRestore) {
+		s.switchEpoch(r, 1)
+		lastID := r.lastID
+		*r = firstEpoch
+		r.lastID, r.forgotten = lastID, true
+	})
+	s.sts.absent, s.sts.replicas = false, s.spec.replicas
+	s.bootstrap.recordedCluster, s.history.recorded = s.bootstrap.activeToken, s.bootstrap.activeToken
+}

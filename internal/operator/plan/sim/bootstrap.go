@@ -118,6 +118,8 @@ func (s *State) callAgent(o operation, i int) {
 		s.confirmFormed(o, n)
 	case opHaltEtcd:
 		s.haltEtcd(o, n)
+	case opRecordSupersession, opLiftSupersession:
+		n.writeMarks(o.marks[i])
 	default:
 		s.discardBootstrap(o, n)
 	}
@@ -167,6 +169,7 @@ func (s *State) discardBootstrap(o operation, n *node) {
 
 func (n *node) wipeVolume() {
 	n.contents, n.authorizedID, n.token, n.initialMember, n.confirmed = dataNone, 0, 0, false, false
+	n.marks, n.superseded = 0, false
 	n.halted, n.isSurvivor, n.hasWrongKeys, n.hashes = false, false, false, [comparisonSlots]hashResult{}
 	n.singleMember, n.removed, n.log, n.snapshotUnapplied, n.owner, n.dbProgress = false, false, logFarBehind, false, ownerSelf, 0
 }

@@ -69,7 +69,7 @@ func (s *State) applyBootstrapOrRestoreEffect(o operation) operation {
 		s.recordBootstrap(o)
 	case o.members != 0 && o.kind != opSupersedeVolumes:
 		return s.applyToNextMember(o)
-	case s.restore == nil:
+	case s.restore == nil || s.isRecoveryStep(o):
 		return s.applyRecoveryEffect(o)
 	default:
 		s.updateRestore(func(r *inPlaceRestore) { s.applyRestoreEffect(r, o) })

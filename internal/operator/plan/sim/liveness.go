@@ -106,8 +106,10 @@ func (s *State) checkQuiescent() string {
 		violation = violationUnless(!s.hasUnreachableMember() || d.Outcome != decision.OutcomeSteady, "a member is not heard of, and it says that all is well")
 	case r.annotationsLost && d.Reason == reason.VolumeMismatch: // A user must choose which data to use.
 		violation = violationUnless(!s.anyNode(func(n *node) bool { return n.confirmed }), "volumes that have served are not used")
-	case s.bootstrap.recordedCluster != 0 && r.hasLaterEpochServed():
+	case s.bootstrap.recordedCluster != 0 && r.hasLaterEpochServed(), r.forgotten && r.epoch == 1 && s.isServing():
 		violation = "older data is served in the place of the latest"
+	case (r.forgotten || r.reapplied) && s.anyNode((*node).isHeldByMark): // No record can show that the restore was rolled back.
+		violation = violationUnless(d.Outcome != decision.OutcomeSteady, "volumes are superseded, and it says that all is well")
 	case s.options.PVCDeletions && s.hasLeader() && !s.anyNode(func(n *node) bool { return n.confirmed }):
 		violation = violationUnless(d.Outcome == decision.OutcomeBlocked && strings.Contains(d.Message.Explanation(), "are being deleted"),
 			"it never serves, and does not say why")

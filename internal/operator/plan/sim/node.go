@@ -27,6 +27,9 @@ type node struct {
 	// halted is true if the operator has stopped etcd, isSurvivor if the member was forced to form a new cluster, and
 	// declaredLost if spec.lostMembers names it.
 	halted, isSurvivor, declaredLost bool
+	// marks are the in-place restores that have marked the volume. superseded is true if the agent found one at its start.
+	marks      restoreSet
+	superseded bool
 	// joined is true once the process has connected to its cluster.
 	joined bool
 	// unreachable is true if the operator cannot reach the member although its peers can.
@@ -155,12 +158,12 @@ func (n *node) startAgent() {
 	} else {
 		n.corruptStarts = 0
 	}
-	n.staleWriter = false
+	n.staleWriter, n.superseded = false, n.marks != 0
 }
 
 // isUp reports whether the listed member runs and is connected to its peers.
 func (n *node) isUp() bool {
-	return n.isAgentUp() && n.id != 0 && n.hasData() && n.authorizedID == n.id && !n.removed && !n.isStartRefused() && !n.halted
+	return n.isAgentUp() && n.id != 0 && n.hasData() && n.authorizedID == n.id && !n.removed && !n.isStartRefused() && !n.halted && !n.superseded
 }
 
 // canRun reports whether the listed member still has the data that it needs to run.

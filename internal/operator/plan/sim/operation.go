@@ -27,7 +27,8 @@ type operation struct {
 	onlyLearner    bool      // for opRemoveMember
 	fork           fork      // for opBeginBootstrap and opForceNewCluster
 	volumes        [maxPods]uint8
-	epochsToDelete [3]uint8 // for opDeleteOldVolumes: a bit mask of epochs for each ordinal
+	epochsToDelete [3]uint8            // for opDeleteOldVolumes: a bit mask of epochs for each ordinal
+	marks          [maxPods]restoreSet // for opRecordSupersession and opLiftSupersession
 }
 
 // opKind identifies the action of an operation. The order of the constants matters: it matches kindNames, and the
@@ -84,6 +85,8 @@ const (
 	opRollBackRestore
 	opCompleteRestore
 	opDeleteOldVolumes
+	opRecordSupersession
+	opLiftSupersession
 )
 
 var kindNames = [...]string{
@@ -94,6 +97,7 @@ var kindNames = [...]string{
 	"BeginBootstrap", "ResumeBootstrap", "FailBootstrap", "ForgetBootstrap", "RecordFormed", "AuthorizeVolumes", "DiscardBootstrap",
 	"BeginRestore", "CancelRestore", "HaltEtcd", "DeleteLostMember", "MarkUniqueWrites", "ForceNewCluster",
 	"VerifyBackup", "SendSnapshot", "SupersedeVolumes", "SwitchEpoch", "RecordEpoch", "RollBackRestore", "CompleteRestore", "DeleteOldVolumes",
+	"RecordSupersession", "LiftSupersession",
 }
 
 // String describes the operation without IDs, because normalization changes them.

@@ -26,6 +26,12 @@ type inPlaceRestore struct {
 	completed          bool
 	toEpoch, fromEpoch uint8
 	formerCluster      uint8
+	// rolledBack is stored in the record too. So is returning, which is true while a recovery from a survivor takes the
+	// cluster back to fromEpoch.
+	rolledBack restoreSet
+	returning  bool
+	// forgotten is true if Kubernetes went back to the first epoch, after a later one had served.
+	forgotten bool
 	// templateEpoch is the epoch of the StatefulSet's PVC template.
 	templateEpoch uint8
 	// reapplied is true if the EtcdCluster was deleted and applied again. annotationsLost is true if PVCs have lost
@@ -73,7 +79,7 @@ func (s *State) switchEpoch(r *inPlaceRestore, epoch uint8) {
 	for i := range old.nodes {
 		n := s.nodes[i]
 		old.nodes[i] = n
-		old.nodes[i].pod, old.nodes[i].podUID = podAbsent, 0
+		old.nodes[i].pod, old.nodes[i].podUID, old.nodes[i].superseded = podAbsent, 0, false
 		s.nodes[i], next.nodes[i] = next.nodes[i], node{}
 		s.nodes[i].pod, s.nodes[i].podUID = n.pod, n.podUID
 	}
@@ -92,7 +98,7 @@ func (s *State) applyRestoreEffect(r *inPlaceRestore, o operation) {
 	case opSendSnapshot:
 		r.sent = true
 	case opBeginRestore:
-		r.recordStart(epoch, s.bootstrap.recordedCluster)
+		r.recordStart(epoch, s.bootstrap.recordedCluster, s.recovery.requested && r.requestedID == 0)
 	case opSupersedeVolumes:
 		volumes := &r.volumes[r.epoch]
 		volumes.retained, volumes.expired = false, false
@@ -122,18 +128,29 @@ func (s *State) applyRestoreEffect(r *inPlaceRestore, o operation) {
 }
 
 // recordStart records the requested restore. If the restore had started and its record was lost, it resumes.
-func (r *inPlaceRestore) recordStart(epoch, cluster uint8) {
+func (r *inPlaceRestore) recordStart(epoch, cluster uint8, returning bool) {
+	r.returning, r.rolledBack = returning, r.rolledBack&^(1<<r.requestedID)
 	r.recordedID, r.completed, r.toEpoch, r.fromEpoch, r.formerCluster = r.requestedID, false, epoch, r.epoch, cluster
 	for e := range r.volumes {
 		for i, n := range r.volumes[e].nodes {
-			if n.markedCluster != 0 && r.volumes[e].superseded[i] == epoch && !r.volumes[e].retained {
+			isResumed := n.markedCluster != 0 && r.volumes[e].superseded[i] == epoch && !r.volumes[e].retained
+			if isResumed || returning && n.pvc != pvcAbsent && e < int(epoch) {
 				r.fromEpoch, r.formerCluster = uint8(e), n.markedCluster
 			}
 		}
 	}
 }
 
+// isRecoveryStep reports whether an operation belongs to a recovery from a survivor on the current volumes. Only stories
+// have both kinds of restore.
+func (s *State) isRecoveryStep(o operation) bool {
+	r, _ := s.restore.(inPlaceRestore)
+	begins := o.kind == opBeginRestore && s.recovery.requested && r.requestedID == 0 && s.bootstrap.recordedCluster != 0
+	return begins || s.recovery.started
+}
+
 func (s *State) rollBackRestore(r *inPlaceRestore) {
+	r.rolledBack |= 1 << r.recordedID
 	if r.fromEpoch == r.toEpoch {
 		s.bootstrap.clearRecord()
 		r.recordedID = 0
@@ -142,15 +159,15 @@ func (s *State) rollBackRestore(r *inPlaceRestore) {
 	if r.epoch != r.fromEpoch {
 		s.recordViolationIf(s.hasPods(), "other volumes come while members run")
 		s.recordViolationIf(s.bootstrap.recordedCluster != 0, "a cluster that has formed anew is given up")
-		r.volumes[r.epoch].retained, r.volumes[r.epoch].expired = true, true
+		r.volumes[r.epoch].retained, r.volumes[r.epoch].expired = !r.returning, !r.returning
 		s.switchEpoch(r, r.fromEpoch)
 	}
 	for e := range r.volumes {
 		if v := &r.volumes[e]; slices.Contains(v.superseded[:], r.toEpoch) {
-			v.superseded = [3]uint8{}
+			v.superseded, v.retained, v.expired = [3]uint8{}, false, false
 		}
 	}
-	s.bootstrap.recordedCluster, r.recordedID = r.formerCluster, 0
+	s.bootstrap.recordedCluster, r.recordedID, r.returning = r.formerCluster, 0, false
 }
 
 // deleteOldVolumes deletes PVCs of other epochs.
@@ -172,6 +189,10 @@ func (o operation) withRestoreArgs(a action.Action) operation {
 	switch a := a.(type) {
 	case action.SupersedeVolumes:
 		o.members = maskOf(a.PVCs)
+	case action.RecordSupersession:
+		return o.withMarks(a.Writes)
+	case action.LiftSupersession:
+		return o.withMarks(a.Writes)
 	case action.RecordEpoch:
 		o.number = int8(a.Epoch)
 	case action.DeleteOldVolumes:
@@ -268,6 +289,7 @@ func (s *State) stripAnnotations(fromEpoch uint8) {
 func (s *State) addRestoreFaults(out *transitions) {
 	s.addTransition(out, clusterReapplied, 0, func(s *State) { s.reapplyCluster() })
 	s.addTransition(out, reappliedWithoutAnnotations, 0, func(s *State) { s.reapplyCluster(); s.stripAnnotations(0) })
+	s.addForgottenRestore(out)
 	for i := range 3 {
 		if s.hasLeader() && s.bootstrap.recordedCluster == s.bootstrap.activeToken {
 			s.addDataLoss(out, pvcAndVolumeLost, i, func(n *node) { n.pod, n.pvc = podAbsent, pvcAbsent })

@@ -15,7 +15,12 @@ func (s *State) observeRestore(o *state.Observation) {
 		return
 	}
 	o.Record.Epoch, o.StatefulSetEpochDiffers = int(r.epoch), !s.sts.absent && r.templateEpoch != r.epoch
-	if r.recordedID != 0 {
+	switch {
+	case r.returning:
+		o.Record.Restore = &state.RestoreRecord{
+			Name: "back", UID: restoreUID, FromSurvivor: true, Epoch: int(r.toEpoch), FormerEpoch: int(r.fromEpoch), FormerClusterID: clusterID(r.formerCluster),
+		}
+	case r.recordedID != 0 && !s.recovery.started && (!s.recovery.completed || r.isInProgress()):
 		o.Record.Restore = &state.RestoreRecord{
 			Name: restoreName(r.recordedID), UID: restoreName(r.recordedID), Epoch: int(r.toEpoch), FormerEpoch: int(r.fromEpoch),
 			FormerClusterID: clusterID(r.formerCluster), Completed: r.completed,
@@ -40,7 +45,7 @@ func (s *State) observeRestore(o *state.Observation) {
 	for i := range o.Members {
 		if c := o.Members[i].PVC; c != nil {
 			c.Name = pvcNames[r.epoch][i]
-			c.Unused, c.SupersededByEpoch = r.isInProgress() && c.ClusterID == 0, int(r.volumes[r.epoch].superseded[i])
+			c.Unused, c.SupersededByEpoch = c.Unused || r.isInProgress() && c.ClusterID == 0, int(r.volumes[r.epoch].superseded[i])
 			c.Inherited = r.reapplied && c.ClusterID == 0
 		}
 		if a := o.Members[i].Agent; a != nil && a.State == memberapi.StateWaiting && r.sent {
@@ -48,6 +53,7 @@ func (s *State) observeRestore(o *state.Observation) {
 		}
 	}
 	r.observeOtherEpochs(o)
+	s.observeMarks(&r, o)
 }
 
 const (

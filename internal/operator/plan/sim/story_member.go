@@ -45,6 +45,8 @@ type podOverlay struct {
 
 // volumeOverlay is reset when the PVC is deleted.
 type volumeOverlay struct {
+	// unneededRestores is Provenance.UnneededRestores.
+	unneededRestores                                                  []string
 	localNode                                                         string
 	holdDeletion, userCreated, inherited, cannotGrow, snapshotStaged  bool
 	neverBound                                                        bool

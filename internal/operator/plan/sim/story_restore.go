@@ -24,6 +24,14 @@ type restoreOverlay struct {
 	receivingMember string
 	// hideOtherEpochs hides the PVCs of other epochs, as when a tool is still restoring the namespace.
 	hideOtherEpochs bool
+	// names has the name of each in-place restore, by its number.
+	names [maxRestoreNumber + 1]string
+	// unneeded is Observation.UnneededRestores. Agents report a provenance from its first use on.
+	unneeded []string
+	// replacedTimeline is the timeline that the rebound volumes have replaced, or zero. The model omits timeline.Record.Replaced.
+	replacedTimeline etcd.ClusterID
+	// oldAgents are the members whose agents cannot record a provenance.
+	oldAgents []string
 }
 
 // originKeywords makes a new cluster bootstrap from a backup, and returns the keywords of an "origin" line. The model
@@ -74,16 +82,25 @@ func (s *Story) restoreKeywords() keywords {
 			r.BackupSource.State, r.BackupSource.Job, r.BackupSource.Failure = state.JobState(jobState), "back-send", failure
 		},
 		"stripped": withParsed(model.stripAnnotations), // the PVCs of this and later epochs lose their annotations
-		"unsuperseded": withParsed(func(epoch uint8) { // the PVCs of this epoch lose the annotation superseded-by-epoch
-			model.updateRestore(func(r *inPlaceRestore) { r.volumes[epoch].superseded = [3]uint8{} })
-		}),
-		"deleted": withParsed(func(epoch uint8) { // the PVCs of this epoch, which is not in use, are deleted
-			model.updateRestore(func(r *inPlaceRestore) { r.volumes[epoch] = epochVolumes{} })
-		}),
 		"status": withParsed(func(epoch uint8) { // the status is reverted to the time of this epoch, whose cluster has the same number
 			model.updateRestore(func(r *inPlaceRestore) { r.recordedID = 0; model.switchEpoch(r, epoch) })
 			model.bootstrap.recordedCluster = epoch
 		}),
+		"forgotten": model.forgetRestores, // Kubernetes goes back to the time before the first restore
+		"rebound": withParsed(func(token uint8) { // the volumes of this forgotten timeline are bound to new PVCs with the current names
+			for i := range int(model.spec.replicas) {
+				s.setInitialMember(i, token, true)
+				n := &model.nodes[i]
+				n.id, n.marks, n.superseded, n.markedCluster, n.markedMember = token, 0, false, 0, 0
+			}
+			s.restore.replacedTimeline, model.bootstrap.activeToken = clusterID(model.bootstrap.recordedCluster), token
+			model.updateRestore(func(r *inPlaceRestore) { r.forgotten = false })
+		}),
+		"begun":     &r.HasBegun, // the EtcdRestore's status has a start time
+		"oldAgents": &s.restore.oldAgents,
+		"unneeded": func(names string) { // these EtcdRestores exist, and have failed because there was a quorum
+			s.restore.unneeded = append([]string{}, splitCommas(names)...)
+		},
 		"labelled": func() { s.overlay.UnlabeledPVCs, s.restore.hideOtherEpochs = state.UnlabeledPVCs{}, false },
 		"hidden":   &s.restore.hideOtherEpochs,
 		"gone":     model.deleteRestore,
@@ -108,6 +125,7 @@ func (s *Story) requestRestore(name string) {
 		s.model.restore = firstEpoch
 	}
 	s.model.updateRestore((*inPlaceRestore).createRequest)
+	s.restore.names[s.model.restore.(inPlaceRestore).lastID] = name
 	s.restore.request = state.RestoreRequest{Name: name, BackupSource: state.BackupSource{Location: backupURL}}
 	s.restore.replaces = nil
 }
@@ -130,6 +148,10 @@ func (s *Story) applyToRestore(a action.Action) {
 	case action.ConfirmFormed:
 		for _, name := range a.Members {
 			s.members[ordinalOf(name)].volume.gated = false
+		}
+	case action.RecordUnneededRestores:
+		for _, write := range a.Writes {
+			s.members[ordinalOf(write.Name)].volume.unneededRestores = write.Request.Provenance.UnneededRestores
 		}
 	case action.VerifyBackup:
 		r.Verification.Expired = false
@@ -166,7 +188,7 @@ func (s *Story) overlayRestore(o *state.Observation) {
 		}
 		overlay.Verification.State = cmp.Or(overlay.Verification.State, r.Verification.State)
 		r.Name, r.Verification, r.QuotaShortage, r.SupersededBy = cmp.Or(overlay.Name, r.Name), overlay.Verification, overlay.QuotaShortage, overlay.SupersededBy
-		r.BackupSource, r.RunningBackup, r.FromPlugin = overlay.BackupSource, overlay.RunningBackup, overlay.FromPlugin
+		r.BackupSource, r.RunningBackup, r.FromPlugin, r.HasBegun = overlay.BackupSource, overlay.RunningBackup, overlay.FromPlugin, overlay.HasBegun
 		r.BackupSource.Revision = overlay.Verification.Revision
 	}
 	if r := o.Record.Restore; r != nil {
@@ -176,6 +198,7 @@ func (s *Story) overlayRestore(o *state.Observation) {
 		b.Restore = s.restore.bootstrapSnapshot
 	}
 	o.BackupSource = cmp.Or(o.BackupSource, s.overlay.BackupSource)
+	s.overlayMarks(o)
 	for i, m := range o.Members {
 		if m.Agent == nil || !s.members[i].volume.snapshotStaged {
 			continue
@@ -183,6 +206,30 @@ func (s *Story) overlayRestore(o *state.Observation) {
 		m.Agent.Snapshot = &memberapi.Snapshot{SHA256: snapshotSHA256, State: memberapi.SnapshotStaged, Size: 100 << 20, Received: 100 << 20}
 		if m.Name == etcd.MemberName(s.restore.receivingMember) {
 			m.Agent.Snapshot.State, m.Agent.Snapshot.Received = memberapi.SnapshotReceiving, 90<<20
+		}
+	}
+}
+
+// overlayMarks adds what the volumes record about EtcdRestores, with the names that the story has given them.
+func (s *Story) overlayMarks(o *state.Observation) {
+	o.UnneededRestores = s.restore.unneeded
+	for i, m := range o.Members {
+		if m.Agent == nil {
+			continue
+		}
+		volume := &m.Agent.Volume
+		if replaced := s.restore.replacedTimeline; replaced != 0 && volume.Authorization != nil {
+			volume.Authorization.Timeline.Replaced = []etcd.ClusterID{replaced}
+		}
+		if s.restore.unneeded != nil {
+			volume.Provenance = cmp.Or(volume.Provenance, &memberapi.Provenance{})
+			volume.Provenance.UnneededRestores = s.members[i].volume.unneededRestores
+		}
+		if slices.Contains(s.restore.oldAgents, string(m.Name)) {
+			volume.Provenance = nil
+		}
+		for mark := m.Provenance().SupersededBy; mark != nil; mark = mark.Earlier {
+			mark.Name = s.restore.names[mark.UID[1]-'0']
 		}
 	}
 }

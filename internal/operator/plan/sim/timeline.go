@@ -102,7 +102,9 @@ func (s *State) loseStatus() {
 	s.move.recorded = false
 	s.history.recorded, s.recovery = 0, survivorRecovery{requested: s.recovery.requested}
 	if s.restore != nil {
-		s.updateRestore(func(r *inPlaceRestore) { r.recordedID, r.completed, r.reapplied = 0, false, true })
+		s.updateRestore(func(r *inPlaceRestore) {
+			r.recordedID, r.completed, r.reapplied, r.rolledBack, r.returning = 0, false, true, 0, false
+		})
 	}
 }
 

@@ -31,7 +31,7 @@ func (o *Observation) LatestEpoch() int {
 
 // isLatestEpochUnknown reports whether neither the status nor an annotation shows which volumes last served clients.
 func (o *Observation) isLatestEpochUnknown() bool {
-	return o.Record.ClusterID == 0 && !o.Record.Restore.InProgress() &&
+	return o.Record.ClusterID == 0 && !o.Record.Restore.InProgress() && len(o.Record.RolledBack) == 0 &&
 		!slices.ContainsFunc(o.OtherEpochPVCs, func(pvc EpochPVC) bool { return pvc.ClusterID != 0 && pvc.SupersededByEpoch == 0 }) &&
 		!slices.ContainsFunc(o.Members, func(m Member) bool { return m.PVC != nil && m.PVC.ClusterID != 0 && m.PVC.SupersededByEpoch == 0 })
 }
@@ -44,6 +44,16 @@ func (o *Observation) SupersededPVCs() []EpochPVC {
 // SupersededPVCsWithData returns the SupersededPVCs on which a cluster was formed.
 func (o *Observation) SupersededPVCsWithData() []EpochPVC {
 	return list.Filter(o.SupersededPVCs(), func(pvc EpochPVC) bool { return pvc.ClusterID != 0 })
+}
+
+// OlderPVCs returns the bound PVCs of the newest epoch before the current one. Whatever their annotations say, they may have data.
+func (o *Observation) OlderPVCs() []EpochPVC {
+	older := list.Filter(o.OtherEpochPVCs, func(pvc EpochPVC) bool { return pvc.Bound && !pvc.Deleting && pvc.Epoch < o.Record.Epoch })
+	newest := 0
+	for _, pvc := range older {
+		newest = max(newest, pvc.Epoch)
+	}
+	return list.Filter(older, func(pvc EpochPVC) bool { return pvc.Epoch == newest })
 }
 
 // StoppedByRestore returns the name of the EtcdRestore because of which no member serves, or "" if there is none.

@@ -1,6 +1,8 @@
 package state
 
 import (
+	"slices"
+
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/timeline"
 )
@@ -20,24 +22,45 @@ const (
 	RestoreOfOtherTimeline
 	// RestoreUnneeded means that the source is a survivor, and the cluster has a quorum and no finding.
 	RestoreUnneeded
+	// RestoreUnneededBefore means that an EtcdRestore with this name was unneeded, and the quorum was lost later.
+	RestoreUnneededBefore
+	// RestoreRepeated means that the cluster is back on volumes that an EtcdRestore with this name has replaced.
+	RestoreRepeated
 )
 
 // JudgeRestore protects the cluster from an outdated EtcdRestore. One that is not allowed never reaches the rules, so
 // it changes nothing and delays neither another restore nor an automatic recovery.
 func (o *Observation) JudgeRestore(request *RestoreRequest) RestoreVerdict {
-	switch current := o.TimelineToReplace(); {
+	current := o.TimelineToReplace()
+
+	// If PVCs have lost their annotations, only a pod can read their cluster ID. The plugin's recovery then cannot name it. That
+	// is safe, because a person has just confirmed it, and it is never applied again.
+	isUnnamedReturn := request.FromSurvivor && request.FromPlugin && request.ReplacesClusterID == 0
+	hasReturned := isUnnamedReturn && slices.Contains(o.Record.RolledBack, request.UID)
+	named := request.ReplacesClusterID
+	if hasReturned {
+		named = current
+	}
+
+	switch {
 	case o.Record.Restore != nil && o.Record.Restore.UID == request.UID:
+		return RestoreAllowed
+	case current == 0 && isUnnamedReturn && !hasReturned && len(o.OlderPVCs()) > 0:
 		return RestoreAllowed
 	case current == 0:
 		return RestoreUndecided
-	case request.ReplacesClusterID == 0:
+	case named == 0:
 		return RestoreWithoutClusterID
-	case request.ReplacesClusterID != current && o.Record.ClusterID == 0:
+	case named != current && o.Record.ClusterID == 0:
 		return RestoreUndecided
-	case request.ReplacesClusterID != current:
+	case named != current:
 		return RestoreOfOtherTimeline
 	case request.FromSurvivor && o.HasQuorum() && o.Finding() == nil:
 		return RestoreUnneeded
+	case request.FromSurvivor && o.wasUnneeded(request):
+		return RestoreUnneededBefore
+	case !request.FromSurvivor && o.hasRunBefore(request):
+		return RestoreRepeated
 	default:
 		return RestoreAllowed
 	}

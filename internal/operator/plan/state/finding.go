@@ -46,7 +46,7 @@ func (o *Observation) RecordedFinding() *memberapi.Finding {
 // SupersededMember returns a member that has stopped on a volume which an earlier in-place restore has replaced.
 func (o *Observation) SupersededMember() (Member, bool) {
 	return list.First(o.MembersOfTimeline(), func(m Member) bool {
-		return m.Provenance().SupersededBy != nil && m.Agent.Etcd == nil && (!o.Record.Restore.InProgress() || o.Record.Restore.FromSurvivor)
+		return o.Supersession(m) != nil && m.Agent.Etcd == nil && (!o.Record.Restore.InProgress() || o.Record.Restore.FromSurvivor)
 	})
 }
 

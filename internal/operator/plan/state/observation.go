@@ -60,9 +60,13 @@ type Observation struct {
 	RestoreSkipped bool
 	// RestoreRequest is the EtcdRestore that is in progress, or else the next one that JudgeRestore allows. It is nil if there is none.
 	RestoreRequest *RestoreRequest
+	// UnneededRestores names the existing EtcdRestores that have failed because the recorded timeline had a quorum. It
+	// omits generated names, which are never used again.
+	UnneededRestores []string
 	// QuorumLossTimedOut is true if quorum has been lost for at least spec.quorumLoss.after.
 	QuorumLossTimedOut bool
-	// OutageIsNew is true if a Symptom has only just appeared. It holds back advice, and never changes an action.
+	// OutageIsNew is true if a Symptom has only just appeared. It holds back advice. The only action that it delays
+	// is the start of a restore while no agent answers.
 	OutageIsNew bool
 	// Waking is true if the cluster has just left hibernation, and has not had a quorum since.
 	Waking bool

@@ -38,6 +38,8 @@ type Record struct {
 	Epoch int
 	// Restore is the restore that is in progress, or else the last one. It is nil if there is none.
 	Restore *RestoreRecord
+	// RolledBack has the UIDs of the last EtcdRestores that were rolled back. Their marks on volumes are void.
+	RolledBack []string
 	// Version is the patch that was chosen for a line in spec.version, or empty.
 	Version string
 	// LastStep classifies the last action, by its intent.
@@ -104,6 +106,11 @@ type RestoreRecord struct {
 	ChosenSurvivor etcd.MemberID
 	// Completed is true once the cluster has been Ready again.
 	Completed bool
+}
+
+// IsReturning reports whether a recovery from a survivor is still taking the cluster back to the volumes of FormerEpoch.
+func (r *RestoreRecord) IsReturning() bool {
+	return r.InProgress() && r.FromSurvivor && r.FormerEpoch < r.Epoch
 }
 
 // InProgress reports whether the restore has started and is not complete. It is false for nil.

@@ -31,7 +31,7 @@ func confirmRestore(ctx context.Context, sess *session.Session, r *v1alpha1.Etcd
 		r.Spec.ReplacesClusterID = cmp.Or(r.Spec.ReplacesClusterID, preview.Status.FormerClusterID)
 	}
 	var description strings.Builder
-	output.PrintParagraph(&description, "Replaces", fmt.Sprintf("timeline %s of %s", r.Spec.ReplacesClusterID, r.Spec.ClusterName))
+	output.PrintParagraph(&description, "Replaces", fmt.Sprintf("timeline %s of %s", cmp.Or(r.Spec.ReplacesClusterID, "(unknown)"), r.Spec.ClusterName))
 	label := "Backup"
 	if namesMoment(r.Spec.Backup) {
 		label = "Restores"
