@@ -53,6 +53,7 @@ func readReadmeCluster(t *testing.T) *v1alpha1.EtcdCluster {
 
 // commandValues fill the placeholders of the catalog, for the README's cluster.
 var commandValues = []any{
+	"orphan", "a/demo", "orphanNamespace", "a", "orphanName", "",
 	"restore", "back", "ids", "a1, a2", "id", "a1", "pvc", "data-demo-0", "value", "f1-5", "approval", "demo-1-abc", "operator", "system/b",
 	"version", "3.7.3", "replicas", 5, "size", "2Gi", "quota", "512Mi", "storageClass", "fast", "pause", "10s", "keys", "example.com/a, example.com/b",
 	"cpu", "200m", "cpuLimit", "1", "memory", "512Mi", "memoryLimit", "1Gi", "taint", "dedicated", "pullSecret", "registry",
@@ -73,6 +74,8 @@ var presupposedSpecs = map[string]string{
 	advice.SelectOwnInstead.Name:          bootstrapSpec,
 	advice.SelectOwnNewest.Name:           bootstrapSpec,
 	advice.StartWithoutBackup.Name:        bootstrapSpec,
+	advice.RecoverOrphans.Name:            bootstrapSpec,
+	advice.StartEmptyBesideOrphans.Name:   bootstrapSpec,
 	advice.ExcludeDescendant.Name:         bootstrapSpec,
 	advice.RecoverFromScheduledStore.Name: "bootstrap: {restore: {storeName: former}}",
 	advice.RecoverNewestBackup.Name:       "bootstrap: {restore: {backupName: first}}",
