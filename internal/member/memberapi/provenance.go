@@ -110,10 +110,15 @@ type Finding struct {
 	Successor Successor `json:"successor,omitzero"`
 	// Late is true if the cluster already served clients. Such a finding stops no member.
 	Late bool `json:"late,omitempty"`
+	// WasLate is true if the finding was late, and holds since a later cold start.
+	WasLate bool `json:"wasLate,omitempty"`
 }
 
 // Holds reports whether the finding keeps etcd from running. It is false for nil.
 func (f *Finding) Holds() bool { return f != nil && !f.Late }
+
+// HasServed reports whether clients were served on the data in question. Its revisions then prove nothing. It is false for nil.
+func (f *Finding) HasServed() bool { return f != nil && (f.Late || f.WasLate) }
 
 // Successor is a timeline that has taken the place of another.
 type Successor struct {

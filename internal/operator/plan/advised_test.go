@@ -52,6 +52,7 @@ var effects = []struct {
 	{patchDemo + `spec.maintenance.nodeDrain.policy="Wait"`, "cluster keep", nil},
 	{patchDemo + `spec.quorumLoss.policy="Manual"`, "cluster wanted=false", nil},
 	{patchDemo + `spec.networkPolicy.egress="Restricted"`, "object NetworkPolicy/demo Outdated", nil},
+	{patchDemo + `spec.bootstrap.restore.exclude=\[(.+)\]`, "store exclude=$1", nil},
 	{patchDemo + `spec.auth=null`, "auth managed=false pending=false", nil},
 	{patchDemo + `--subresource=status status.clusterID=null`, "forgotten", nil},
 	{`patch etcdrestore.etcd.quorate.dev (\S+) spec.replacesClusterID="c0(\d)"`, "restore replaces=$2", findRestore},

@@ -2,6 +2,7 @@ package coldstart
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -29,12 +30,12 @@ func RecordFinding(c *state.Cluster) *decision.Decision {
 		return clearFindings(c)
 	}
 
-	// Without a quorum, a volume that has just come back gets no finding: it may be the first of a quorum with the newest data.
+	// A volume that has just come back gets no finding before it is compared: it may be one of a quorum with the newest data.
 	outdated := list.Filter(c.MembersOfTimeline(), func(m state.Member) bool {
 		own := m.Provenance().Finding
 		isHeldBesideServing := finding.Late && own.Holds() && own.Alone
 		if own == nil {
-			return c.HasQuorum()
+			return c.CanCompareData()
 		}
 		return *own != *finding && !isHeldBesideServing
 	})
@@ -51,7 +52,7 @@ func stopForRecovery(c *state.Cluster, judged *memberapi.Finding) *memberapi.Fin
 		return nil
 	}
 	finding := *judged
-	finding.Late = false
+	finding.Late, finding.WasLate = false, judged.HasServed()
 	return &finding
 }
 
@@ -68,7 +69,9 @@ func clearFindings(c *state.Cluster) *decision.Decision {
 
 	released := list.Filter(members, func(m state.Member) bool {
 		own := m.Provenance().Finding
-		return own != nil && (!own.Alone || own.Kind == memberapi.FindingCopied && c.CopiesPrevail())
+		isHeldAsCopy := own != nil && own.Alone && own.Kind == memberapi.FindingCopied
+		isOriginal := m.PVC != nil && m.PVC.Volume == m.Provenance().Identity // It has come back while the finding was on its way.
+		return own != nil && !own.Alone || isHeldAsCopy && (isOriginal || c.CopiesPrevail())
 	})
 	if len(released) == 0 {
 		return nil
@@ -85,7 +88,7 @@ func clearFindings(c *state.Cluster) *decision.Decision {
 			"A quorum of members has the newest data again. %s was held on older data, and is replaced.", joinNames(outdated)))
 	}
 	return writeFinding(released, nil, reason.CheckingColdStart, fmt.Sprintf(
-		"The reason to distrust the data of %s no longer applies. Removing it from the volume.", joinNames(released)))
+		"The cause for which the data of %s was held back is gone. Checking the data again.", joinNames(released)))
 }
 
 // holdFormerTimeline stops members that have started on volumes from before a restore or recovery that the status knows of.
@@ -118,8 +121,7 @@ func writeFinding(members []state.Member, finding *memberapi.Finding, reasonCode
 // once the store has answered. While the store is silent, the agents open their gates by themselves after a wait.
 func AdmitClients(c *state.Cluster) *decision.Decision {
 	finding := c.Finding()
-	_, isConfirmed := c.ColdLeader()
-	hasPassed := isConfirmed && !finding.Holds() && (!c.AwaitsStore() || c.IsPlannedRestart())
+	hasPassed := c.HasCheckedQuorum() && !finding.Holds() && (!c.AwaitsStore() || c.IsPlannedRestart())
 	if !hasPassed && !c.IsServing() {
 		return nil
 	}
@@ -136,9 +138,14 @@ func AdmitClients(c *state.Cluster) *decision.Decision {
 	requests := list.Map(members, func(m state.Member) memberapi.AdmitRequest {
 		return memberapi.AdmitRequest{ClusterID: c.Record.ClusterID, StartID: m.ColdStart().ID, Checked: isChecked}
 	})
-	cause := "Nothing shows that the cluster has had newer data than %s started with."
-	if !isChecked {
-		cause = "Admitting clients to %s without waiting for the store."
+	cause := "No newer data is known. Admitting clients to %s."
+	switch {
+	case !slices.ContainsFunc(members, state.Member.AwaitsCheck):
+		cause = "The check is complete for %s, which had begun to serve without it."
+	case c.IsServing():
+		cause = "The cluster serves already. Admitting clients to %s too."
+	case !isChecked:
+		cause = "Quorate itself has restarted %s. Admitting clients without waiting for the store."
 	}
 	return decision.Act(action.AdmitClients{Members: state.MemberNames(members), Requests: requests}, reason.CheckingColdStart, fmt.Sprintf(cause, joinNames(members)))
 }
@@ -165,7 +172,7 @@ func RecordIdentity(c *state.Cluster) *decision.Decision {
 		return nil
 	}
 	return decision.Act(action.RecordIdentity{Writes: writes}, reason.MarkingVolumes, fmt.Sprintf(
-		"Recording on the volume of %s which PersistentVolume it is, and whether the cluster has a store.", list.Join(action.WrittenMembers(writes))))
+		"Recording the identity of the volumes of %s, so that a copy is recognized, and whether the cluster has a store.", list.Join(action.WrittenMembers(writes))))
 }
 
 func joinNames(members []state.Member) string { return list.Join(state.MemberNames(members)) }

@@ -1,6 +1,7 @@
 package coldstart
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -16,20 +17,48 @@ import (
 // ReportHeldCluster explains why a cluster with a finding serves no client, and what each way out loses.
 func ReportHeldCluster(c *state.Cluster) *decision.Decision {
 	finding := c.Finding()
-	if finding == nil || c.IsServing() || c.Record.Restore.InProgress() {
+	if !finding.Holds() || c.IsServing() || c.Record.Restore.InProgress() {
 		return nil
 	}
-	if finding.Kind != memberapi.FindingCopied || finding.Late {
-		return reportFinding(c, finding).Note("No client is served, and scheduled backups are paused")
+	if finding.Kind != memberapi.FindingCopied {
+		d := reportFinding(c, finding)
+		if returned := findReturnedMembers(c); len(returned) > 0 {
+			d.Note(fmt.Sprintf("etcd runs on %s. The data is checked again when the running members are a quorum", joinNames(returned)))
+		}
+		return d.Note(describeSilentStore(c))
 	}
 
-	_, cause := describeFinding(c, finding)
 	problem := c.StoreCheck.Problem
 	if !c.AwaitsStore() || problem == nil {
-		return decision.Wait(reason.VolumesCopied, cause).Note("They start a new timeline, unless the store or another member has newer data")
+		return decision.Wait(reason.VolumesCopied, describeCopies(c)).Note(describeDelayOfFork(c))
 	}
-	return decision.Blocked(reason.VolumesCopied, cause+" The store may have newer data, but does not answer: "+problem.Message, problem.Advice...).
-		Advise(advice.AcceptVolumes.Proven()).Note("No client is served until it does")
+	return decision.Blocked(reason.VolumesCopied, describeCopies(c), problem.Advice...).Advise(advice.AcceptVolumes.Proven()).
+		Note("No client is served until the store answers, because it may have newer data", problem.Message)
+}
+
+func describeDelayOfFork(c *state.Cluster) string {
+	const text = "No client is served until they have started a new timeline. They do that by themselves"
+	switch silent := findSilentMembers(c); {
+	case c.AwaitsStore():
+		return text + " if the store answers that it has no newer data"
+	case len(silent) > 0:
+		return text + " when all members answer, because one may have newer data. " + state.NotReadyMessages(silent)
+	default:
+		return text + ", unless original volumes have come back"
+	}
+}
+
+// describeSilentStore returns "" unless the store has failed to answer the current question.
+func describeSilentStore(c *state.Cluster) string {
+	if problem := c.StoreCheck.Problem; problem != nil && c.AwaitsStore() {
+		return problem.Message
+	}
+	return ""
+}
+
+// findReturnedMembers returns the members of a held cluster that run, because their volumes do not have the finding.
+func findReturnedMembers(c *state.Cluster) []state.Member {
+	return list.Filter(c.MembersOfTimeline(), func(m state.Member) bool { return m.Agent.Etcd != nil && !m.Provenance().Holds() })
 }
 
 // AwaitCheck keeps all later rules from changing a cluster whose data is not checked yet.
@@ -38,14 +67,22 @@ func AwaitCheck(c *state.Cluster) *decision.Decision {
 		return nil
 	}
 
-	d := decision.Wait(reason.CheckingColdStart, "All members have started again. Quorate checks that they have the newest data before it admits clients.")
-	if c.AwaitsStore() {
-		d.Note("It asks the store. Without an answer, the members serve after 30 seconds, or after three minutes if they were down for long")
+	d := decision.Wait(reason.CheckingColdStart, "The cluster has started again. Quorate checks that it has the newest data before it admits clients.")
+	if unread := findSilentMembers(c); len(unread) > 0 && !c.HasCheckedQuorum() {
+		d.Note("That needs answers from a majority of the voters", state.NotReadyMessages(unread))
+	} else if c.AwaitsStore() {
+		d.Note(cmp.Or(describeSilentStore(c), "It waits for the store's answer"))
+	} else {
+		return d
 	}
+
 	if problem := c.StoreCheck.Problem; problem != nil {
-		d.Note("The store does not answer: " + problem.Message).Advise(problem.Advice...)
+		d.Advise(problem.Advice...)
 	}
-	return d
+	if c.HasStore {
+		return d.Note("The members serve without the check after 30 seconds, or after three minutes if they were down for more than five")
+	}
+	return d.Note("The members serve without the check after 30 seconds")
 }
 
 // ReportLateFinding reports a finding about a cluster that serves. It comes after the repairs, so that the cluster keeps serving.
@@ -54,16 +91,21 @@ func ReportLateFinding(c *state.Cluster) *decision.Decision {
 	if finding == nil || c.Record.Restore.InProgress() {
 		return nil
 	}
-	return reportFinding(c, finding).Note("The cluster was already serving when Quorate found this, so it keeps serving. Scheduled backups are paused")
+	return reportFinding(c, finding)
 }
 
 // FindingNote keeps a finding visible while an earlier rule waits.
 func FindingNote(c *state.Cluster, d decision.Decision) (n decision.Note) {
 	finding := c.Finding()
-	if finding == nil || c.Record.Restore.InProgress() || c.RestoreRequest != nil || c.ForksCopies() {
+	if finding == nil || c.Record.Restore.InProgress() || c.RestoreRequest != nil {
 		return n
 	}
-	if report := reportFinding(c, finding); d.Reason != report.Reason {
+
+	switch report := reportFinding(c, finding); {
+	case d.Reason == report.Reason:
+	case finding.Holds() && finding.Kind == memberapi.FindingCopied: // The decision says what the new timeline waits for.
+		n.Message = n.Note(describeCopies(c), "No client is served until they have started a new timeline")
+	default:
 		n.Message, n.Blocks = report.Message.AsNote(), true
 	}
 	return n
@@ -71,15 +113,41 @@ func FindingNote(c *state.Cluster, d decision.Decision) (n decision.Note) {
 
 // UncheckedNote says that a serving cluster has not been compared with its store.
 func UncheckedNote(c *state.Cluster, _ decision.Decision) (n decision.Note) {
-	if problem := c.StoreCheck.Problem; problem != nil && c.AwaitsStore() && c.IsServing() {
-		n.Message = n.Note("Since its last start, the cluster could not be compared with its store: " + problem.Message)
+	if c.AwaitsStore() && c.IsServing() && c.Finding() == nil {
+		n.Message = n.Note("Since its last start, the cluster has not been compared with its store, which may have newer data", describeSilentStore(c))
 	}
 	return n
 }
 
+// reportFinding returns the evidence, its effect on clients, and the choices.
 func reportFinding(c *state.Cluster, finding *memberapi.Finding) *decision.Decision {
 	reasonCode, cause := describeFinding(c, finding)
-	return decision.Blocked(reasonCode, cause, list.Map(listChoices(c, finding), advice.Advice.Proven)...)
+	d := decision.Blocked(reasonCode, cause, listChoices(c, finding)...)
+	if finding.Late || isSettled(c) {
+		d.Message.Advice = list.Map(d.Message.Advice, advice.Advice.Proven)
+	} else {
+		d.IfLasting()
+	}
+
+	if finding.Holds() {
+		return d.Note("No client is served, and scheduled backups are paused")
+	}
+	return d.Note("The cluster was already serving when Quorate found this, so Quorate does not stop it. Scheduled backups are paused")
+}
+
+// isSettled is false while the next observation may end a finding, or find the member that has the missing writes.
+func isSettled(c *state.Cluster) bool { return len(findReturnedMembers(c))+len(findSilentMembers(c)) == 0 }
+
+func findSilentMembers(c *state.Cluster) []state.Member {
+	return list.Filter(c.ExpectedMembers(), func(m state.Member) bool { return m.Agent == nil })
+}
+
+// findHolders returns the members that have the writes which a finding misses.
+func findHolders(c *state.Cluster, finding *memberapi.Finding) []state.Member {
+	if finding.Kind != memberapi.FindingBehind || finding.HasServed() {
+		return nil
+	}
+	return list.Filter(c.Members, func(m state.Member) bool { return c.HasClusterData(m) && m.Revision() >= finding.NewestRevision })
 }
 
 // listChoices returns the ways to end a finding. The one that keeps the most data comes first.
@@ -91,12 +159,13 @@ func listChoices(c *state.Cluster, finding *memberapi.Finding) []advice.Advice {
 	case finding.Kind == memberapi.FindingSuperseded && finding.Witness == memberapi.WitnessStore:
 		excluded := list.Map(append(slices.Clone(c.ExcludedTimelines), finding.Successor.Timeline), etcd.ClusterID.String)
 		return []advice.Advice{restore, advice.ExcludeSuccessor.With("exclude", list.Join(excluded))}
+	case len(findHolders(c, finding)) > 0:
+		hasComeBack := finding.Witness != memberapi.WitnessMember // More volumes may follow, and then the cluster keeps its ID.
+		return []advice.Advice{advice.ReturnVolume.If(hasComeBack), advice.KeepMostCompleteLog}
 	case finding.Witness == memberapi.WitnessStore:
 		return []advice.Advice{restore, advice.AcceptVolumes}
 	case finding.Kind == memberapi.FindingSuperseded:
 		return []advice.Advice{advice.ReturnVolume, restore, advice.AcceptVolumes}
-	case finding.Revision >= finding.NewestRevision: // A member has all writes.
-		return []advice.Advice{advice.KeepMostCompleteLog}
 	default:
 		storeIsAhead := c.StoreCheck.Answer == nil || c.StoreCheck.Answer.Revision > finding.Revision
 		return []advice.Advice{advice.ReturnVolume, restore.If(storeIsAhead), advice.AcceptVolumes}
@@ -116,31 +185,41 @@ func describeFinding(c *state.Cluster, finding *memberapi.Finding) (reason.Reaso
 }
 
 func describeCopies(c *state.Cluster) string {
-	const consequence = "Writes after the copy are missing, and clients may have seen their revisions."
+	const consequence = "A copy lacks all later writes, whose revisions clients may have seen."
 	if copies := list.Filter(c.Members, state.Member.IsCopy); len(copies) > 0 {
-		return fmt.Sprintf("The data of %s is on a copy of its volume, and the originals are no quorum. %s", joinNames(copies), consequence)
+		return fmt.Sprintf("The data of %s is on copied volumes, as from snapshots, and too few originals are left. %s", joinNames(copies), consequence)
 	}
 	return "The cluster has started on copies of its volumes. " + consequence
 }
 
 func describeMissingWrites(c *state.Cluster, finding *memberapi.Finding) string {
 	const cause = "Probably volumes were reverted to older copies."
-	if finding.Revision >= finding.NewestRevision {
-		holders := list.Filter(c.Members, func(m state.Member) bool { return m.Revision() >= finding.NewestRevision })
-		evidence := "a member has"
-		if len(holders) > 0 {
-			evidence = joinNames(holders) + " has"
-		}
-		return fmt.Sprintf("The cluster went back in time: %s revision %d, and the others have elected a leader on older data. %s",
-			evidence, finding.NewestRevision, cause)
+	if holders := findHolders(c, finding); len(holders) > 0 {
+		return fmt.Sprintf("The cluster went back in time: revision %d is only on %s, and the other members have elected a leader on older data. %s",
+			finding.NewestRevision, joinNames(holders), cause)
+	}
+	if finding.Witness == memberapi.WitnessMember {
+		return fmt.Sprintf("The cluster went back in time: a member had revision %d, and the others have elected a leader on older data. %s",
+			finding.NewestRevision, cause)
 	}
 
 	witness := "the operator has seen"
 	if finding.Witness == memberapi.WitnessStore {
 		witness = "its store has"
 	}
-	return fmt.Sprintf("The cluster went back in time: its volumes had revision %d at the start, and %s revision %d. %s Revisions %d to %d are missing.",
+	text := fmt.Sprintf("The cluster went back in time: its volumes had revision %d at the start, and %s revision %d. %s They lack the writes of revisions %d to %d.",
 		finding.Revision, witness, finding.NewestRevision, cause, finding.Revision+1, finding.NewestRevision)
+
+	switch answer := c.StoreCheck.Answer; {
+	case finding.HasServed():
+		return text + " Clients were served since, and their writes use these revisions again."
+	case answer == nil || finding.Witness == memberapi.WitnessStore:
+		return text
+	case answer.Revision > finding.Revision:
+		return text + fmt.Sprintf(" The store has those up to %d.", answer.Revision)
+	default:
+		return text + " The store has none of them."
+	}
 }
 
 func describeSuccessor(c *state.Cluster, finding *memberapi.Finding) string {
@@ -165,10 +244,10 @@ func describeSuccessor(c *state.Cluster, finding *memberapi.Finding) string {
 	case successor.ForkRevision == 0 || finding.Revision == 0:
 		return text
 	case successor.ForkRevision < finding.Revision:
-		return text + fmt.Sprintf(" It lacks their revisions %d to %d.", successor.ForkRevision+1, finding.Revision)
-	case finding.Late:
+		return text + fmt.Sprintf(" Only they have revisions %d to %d of timeline %s.", successor.ForkRevision+1, finding.Revision, c.Record.ClusterID)
+	case finding.HasServed():
 		return text
 	default:
-		return text + " It has all of theirs."
+		return text + fmt.Sprintf(" Timeline %s has every write that they have.", successor.Timeline)
 	}
 }

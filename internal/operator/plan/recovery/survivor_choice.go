@@ -24,13 +24,15 @@ func (s memberSurvey) mostCompleteVoter() (state.Member, bool) {
 	return best, found
 }
 
-// wentBackInTime reports whether a held member cannot reach the revision of another voter, even if each entry that it has yet
+// wentBackInTime reports whether a member of a held cluster cannot reach the revision of another voter, even if each entry that it has yet
 // to apply is a write. Members on older volumes may have held an election, so their later term says nothing.
 func (s memberSurvey) wentBackInTime(m state.Member) bool {
 	database, log := m.Agent.Database, m.Agent.Log
-	if database == nil || !m.Provenance().Holds() {
+	isClusterHeld := slices.ContainsFunc(s.membersWithData, func(other state.Member) bool { return other.Provenance().Holds() })
+	if database == nil || !isClusterHeld {
 		return false
 	}
+
 	reachable := database.Revision + int64(max(log.Index, database.Index)-database.Index)
 	return slices.ContainsFunc(s.membersWithData, func(other state.Member) bool { return other.IsVoter() && other.Revision() > reachable })
 }

@@ -43,6 +43,8 @@ func (s *State) applyEffect(o operation) operation {
 		s.compareKeys()
 	case opIssueCertificates, opRotateCAs:
 		s.applyRotationEffect(o)
+	case opRecordIdentity, opRecordFinding, opAdmitClients, opAskStore, opDeleteWitnessJob, opCreateRestore:
+		return s.applyColdStartEffect(o)
 	case opDeleteStalePVC:
 		return s.deleteStalePVC(o)
 	default:
@@ -129,6 +131,8 @@ func (s *State) applyToNextMember(o operation) operation {
 		if n.isAgentReachable() {
 			s.callAgent(o, i)
 		}
+	case o.kind >= opRecordIdentity:
+		s.callGatedAgent(o, i)
 	case o.isMultiMember() || uidsMatch:
 		s.applyToMember(o, n)
 	}
@@ -203,7 +207,7 @@ func (s *State) defragment(o operation) {
 // isReady reports whether the readiness probe of ordinal i succeeds.
 func (s *State) isReady(i int) bool {
 	n := &s.nodes[i]
-	return n.isVoter() && n.isUp() && n.joined && s.hasLeader() && s.alarm.id == 0
+	return n.isVoter() && n.isUp() && n.joined && s.hasLeader() && s.alarm.id == 0 && n.gate.isOpen()
 }
 
 // joinCluster models the agent's handling of AuthorizeLearner and reports whether the agent accepts it. The agent

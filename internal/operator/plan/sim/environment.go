@@ -17,12 +17,20 @@ func (s *State) addProgress(out *transitions) {
 		s.addKubernetesProgress(out, i)
 		s.addMemberProgress(out, i)
 		s.addCordonProgress(out, i)
+		s.addGateProgress(out, i)
 	}
 	s.addMoveProgress(out)
+	s.addStoreProgress(out)
 	if s.hasLeader() {
 		s.addComparisonDue(out)
-		return
+	} else {
+		s.addElections(out)
 	}
+	s.addAdvisedRecovery(out)
+}
+
+// addElections adds the transitions that give the cluster a leader.
+func (s *State) addElections(out *transitions) {
 	for token := uint8(1); token <= s.bootstrap.grantCount; token++ {
 		s.addIfEnabled(out, clusterFormed, int(token), func(s *State) bool { return s.formCluster(token) })
 	}
@@ -107,14 +115,15 @@ func (s *State) addMemberProgress(out *transitions, i int) {
 	case n.token != s.bootstrap.activeToken, s.scope == scopeSurvivor:
 	case n.authorizedID != n.id && !n.removed && s.countUpVoters() > 0: // Any remaining member can notify it of its removal.
 		s.addNodeTransition(out, removalNoticed, i, func(n *node) { n.removed = true })
-	case !n.isUp() || !s.hasLeader():
+	case !n.isUp() || !s.hasLeader() || !s.canFollow(n):
 	case !n.started:
 		s.addNodeTransition(out, memberPublished, i, func(n *node) { n.started = true })
-	case n.log != logCurrent:
+	case n.log != logCurrent || s.lagsBehind(n):
 		s.addNodeTransition(out, logReplicated, i, func(n *node) {
 			if n.learner && n.log == logFarBehind { // The learner receives the leader's database.
 				n.hasWrongKeys = s.nodes[s.leader].hasWrongKeys
 			}
+			n.data.logPosition = s.nodes[s.leader].data.logPosition
 			n.log, n.snapshotUnapplied = logCurrent, s.options.Idle && n.log == logFarBehind
 		})
 	}

@@ -13,7 +13,9 @@ func (s *State) electLeader(i int) bool {
 	if s.hasLeader() || !candidate.isVoter() || !candidate.isUp() {
 		return false
 	}
-	votes := s.countVoters(func(_ int, n *node) bool { return n.isUp() && n.log <= candidate.log })
+	votes := s.countVoters(func(_ int, n *node) bool {
+		return n.isUp() && n.log <= candidate.log && !n.data.isAheadOf(candidate.data.logPosition)
+	})
 	if !etcd.HasQuorum(votes, s.clusterSize()) {
 		return false
 	}
@@ -22,7 +24,7 @@ func (s *State) electLeader(i int) bool {
 		s.recordViolationIf(!s.durabilityWaived, "a leader was elected that lacks acknowledged writes")
 		candidate.log = logCurrent
 	}
-	return true
+	return !s.cold.isModeled || s.beginTerm()
 }
 
 // acknowledgeWrite acknowledges a write that only the voters in the bit mask holders have stored. It reports whether
@@ -69,7 +71,7 @@ func (s *State) writeNoOp() {
 func (s *State) writeQuorums() (sets []uint8) {
 	servesClients := s.anyNode(func(n *node) bool { return n.isUp() && n.confirmed })
 	if !s.hasLeader() || s.alarm.id != 0 || s.isFenced(s.bootstrap.activeToken) || !servesClients ||
-		s.scope == scopeSurvivor || s.isCoarse() && s.bootstrap.hasWrites {
+		s.scope == scopeSurvivor || s.scope == scopeColdStart || s.isCoarse() && s.bootstrap.hasWrites {
 		return nil
 	}
 	up := s.upVoterMask()
@@ -135,8 +137,9 @@ func (s *State) removeFromMemberList(i int, id uint8) {
 // moveLeader transfers leadership to a running voter, which catches up first.
 func (s *State) moveLeader(from, to memberRef) {
 	n := &s.nodes[to.ordinal]
-	if s.leader != from.ordinal || s.nodes[from.ordinal].id != from.id || n.id != to.id || !n.isVoter() || !n.isUp() || s.nodes[from.ordinal].unreachable {
+	if s.leader != from.ordinal || s.nodes[from.ordinal].id != from.id || n.id != to.id || !n.isVoter() || !n.isUp() || s.nodes[from.ordinal].unreachable ||
+		!s.canFollow(n) {
 		return
 	}
-	s.leader, n.log = to.ordinal, logCurrent
+	s.leader, n.log, n.data.logPosition = to.ordinal, logCurrent, s.nodes[from.ordinal].data.logPosition
 }

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"hash/maphash"
 	"strings"
+
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // Options configure the model and bound its exploration.
@@ -53,6 +56,9 @@ type Options struct {
 	SurvivorOnly bool
 	// RestoreOnly explores only in-place restores from a backup.
 	RestoreOnly bool
+	// RestoredVolumes explores only cold starts of up to three members, whose volumes may go back to a snapshot. Changes counts
+	// the writes and the snapshots. Store gives that cluster an archive.
+	RestoredVolumes, Store bool
 	// FromBackup makes BootstrapOnly restore a backup of a cluster that only the store remembers.
 	FromBackup bool
 	// Move makes BootstrapOnly take over the data of a running etcd.
@@ -68,6 +74,10 @@ type Options struct {
 	SkipStatus bool
 	// checkedStatuses holds the states whose status is known to be consistent.
 	checkedStatuses stateSet
+	// findings, questions and histories hold the values to which states refer by number.
+	findings  table[uint8, memberapi.Finding]
+	questions table[uint8, state.StoreQuestion]
+	histories table[uint16, state.History]
 	// Stop is polled during the exploration and ends it by returning true. It may be nil.
 	Stop func() bool
 }
@@ -140,6 +150,9 @@ func (o Options) initialState() State {
 	}
 	if o.RestoreOnly {
 		s.initRestoreScope()
+	}
+	if o.RestoredVolumes {
+		s.initColdStartScope()
 	}
 	if o.APIServerRestore {
 		s.backUpAPIServer()

@@ -19,6 +19,9 @@ func (s *State) addFaults(out *transitions) {
 	case scopeRestore:
 		next.addRestoreFaults(out)
 		return
+	case scopeColdStart:
+		next.addColdStartFaults(out)
+		return
 	case scopeFull:
 	}
 	if s.options.JoinOnly {

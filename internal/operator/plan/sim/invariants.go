@@ -276,7 +276,7 @@ func (s *State) isLost(i int) bool {
 	n := &s.nodes[i]
 	member := s.memberAt(i)
 	switch {
-	case s.spec.replace == member || s.alarm == member || n.hasWrongKeys:
+	case s.spec.replace == member || s.alarm == member || n.hasWrongKeys || n.data.provenance.holds:
 		return true
 	case n.pvc != pvcBound || n.volumeLost:
 		return true

@@ -29,6 +29,9 @@ const (
 	gracePeriodEnded    label = "the grace period of demo-%d ends"
 	nodeUncordoned      label = "the node of demo-%d is uncordoned"
 	dayPassed           label = "a day passes"
+	gateFollowed        label = "demo-%d finds that its peers serve"
+	storeAnswered       label = "the store answers"
+	recoveryRequested   label = "a recovery from a survivor is requested, as the condition says"
 )
 
 // Optional events, which use no fault and may never occur.
@@ -36,6 +39,7 @@ const (
 	podGarbageCollected   label = "the orphaned pod of demo-%d is collected"
 	writeAcknowledged     label = "a write is acknowledged by %s only"
 	delayedRequestArrived label = "the late message arrives: %s"
+	writesArchived        label = "the store gets the writes"
 )
 
 // Faults.
@@ -83,7 +87,16 @@ const (
 	clusterReapplied            label = "the EtcdCluster is deleted, and applied again"
 	reappliedWithoutAnnotations label = "the EtcdCluster is deleted, all PVCs lose their annotations, and it is applied again"
 	retentionExpired            label = "the time of the volumes that are kept is over"
+	membersStopped              label = "the power fails for %s"
+	volumesCopied               label = "the snapshot comes back as other volumes for %s"
+	volumesReverted             label = "the snapshot comes back in place for %s"
+	originalsReturned           label = "the original volumes come back for %s"
+	gateTimedOut                label = "demo-%d does not wait for the check any longer"
+	operatorRestarted           label = "the operator restarts"
 )
+
+// labelsWithMembers have a bit mask of ordinals as their argument.
+var labelsWithMembers = []label{writeAcknowledged, membersStopped, volumesCopied, volumesReverted, originalsReturned}
 
 // Changes that a user makes.
 const (
@@ -98,6 +111,7 @@ const (
 	replacementRequested label = "a person declares demo-%d lost"
 	databaseFragmented   label = "half of the database of demo-%d becomes free"
 	rotationRequested    label = "the authorities are to be replaced"
+	snapshotTaken        label = "a snapshot of all volumes is taken"
 )
 
 // Steps of the operator.

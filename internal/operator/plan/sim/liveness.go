@@ -113,6 +113,8 @@ func (s *State) checkQuiescent() string {
 	case s.options.PVCDeletions && s.hasLeader() && !s.anyNode(func(n *node) bool { return n.confirmed }):
 		violation = violationUnless(d.Outcome == decision.OutcomeBlocked && strings.Contains(d.Message.Explanation(), "are being deleted"),
 			"it never serves, and does not say why")
+	case s.scope == scopeColdStart:
+		violation = s.checkColdStartOutcome(d)
 	case s.scope != scopeFull || s.bootstrap.recordedCluster == 0:
 		violation = s.checkBootstrapOrRestoreOutcome(d)
 	default:

@@ -15,6 +15,7 @@ var (
 	clientURLs     [maxPods][]string
 	pvcNames       [epochSlots][maxPods]string
 	volumeIDs      [maxPods][16]string // Volume 0 means no volume and has no ID.
+	pvNames        [maxPods][16]string // Number 0 means that no identity is recorded.
 	tokens         [16]string
 	revisions      [16]string
 	storageClasses = [...]string{"", "standard", "fast"}
@@ -34,6 +35,7 @@ func init() {
 		pvcNames[1][i] = fmt.Sprintf("data-demo-%d", i)
 		for k := 1; k < len(volumeIDs[i]); k++ {
 			volumeIDs[i][k] = fmt.Sprintf("volume-%d.%d", i, k)
+			pvNames[i][k] = fmt.Sprintf("pv-%d.%d", i, k)
 		}
 	}
 }

@@ -30,6 +30,8 @@ type node struct {
 	// marks are the in-place restores that have marked the volume. superseded is true if the agent found one at its start.
 	marks      restoreSet
 	superseded bool
+	// gate keeps clients out after a cold start.
+	gate gate
 	// joined is true once the process has connected to its cluster.
 	joined bool
 	// unreachable is true if the operator cannot reach the member although its peers can.
@@ -44,6 +46,9 @@ type node struct {
 	class         uint8
 	size          uint8
 	expanding     bool
+	// pv distinguishes the PersistentVolume from the one that it is a copy of. data is zero unless cold starts are modeled.
+	pv   uint8
+	data volumeData
 	// volumeLost is true if the volume was local to a deleted Node.
 	volumeLost bool
 	// cordon is the state of the Node to which the volume is local.
@@ -163,8 +168,11 @@ func (n *node) startAgent() {
 
 // isUp reports whether the listed member runs and is connected to its peers.
 func (n *node) isUp() bool {
-	return n.isAgentUp() && n.id != 0 && n.hasData() && n.authorizedID == n.id && !n.removed && !n.isStartRefused() && !n.halted && !n.superseded
+	return n.isAgentUp() && n.id != 0 && n.hasData() && n.authorizedID == n.id && !n.removed && !n.isStartRefused() && !n.halted && !n.isHeld()
 }
+
+// isHeld reports whether the volume's provenance keeps etcd from running.
+func (n *node) isHeld() bool { return n.superseded || n.data.provenance.holds }
 
 // canRun reports whether the listed member still has the data that it needs to run.
 func (n *node) canRun() bool {

@@ -8,7 +8,7 @@ func (s State) normalized() State {
 // normalize brings the state into canonical form, so that equivalent states are equal. It clears values that are no
 // longer valid and renumbers the IDs. It also checks the invariants that hold in every state.
 func (s *State) normalize() {
-	if l := s.leader; l != noOrdinal && (!s.nodes[l].isUp() || !s.nodes[l].isVoter() || !s.hasQuorum()) {
+	if l := s.leader; l != noOrdinal && (!s.nodes[l].isUp() || !s.nodes[l].isVoter() || !s.hasFollowers()) {
 		s.leader = noOrdinal
 	}
 	if s.sts.config == s.spec.config {
@@ -20,7 +20,8 @@ func (s *State) normalize() {
 	for i := range s.nodes {
 		n := &s.nodes[i]
 		n.clearObsoleteFields()
-		n.joined = n.isAgentUp() && n.hasData() && !n.isStartRefused() && (n.joined || s.hasLeader() && n.isUp() && n.started)
+		runsEtcd := n.isAgentUp() && n.hasData() && !n.isStartRefused() && !n.data.provenance.holds
+		n.joined = runsEtcd && (n.joined || s.hasLeader() && n.isUp() && n.started && s.hasLeadersLog(n))
 		if s.scope != scopeStory {
 			s.renumber(int8(i), n)
 		}
@@ -29,6 +30,7 @@ func (s *State) normalize() {
 	if s.isCoarse() {
 		s.abstractLeadership()
 	}
+	s.normalizeColdStart()
 	s.checkRevisions()
 	s.checkMove()
 	s.normalizeBootstrap()
@@ -92,7 +94,7 @@ func (s *State) renumber(i int8, n *node) {
 	if s.joining.ordinal == i {
 		volumes = append(volumes, &s.joining.volume)
 	}
-	if s.scope == scopeSurvivor {
+	if s.scope == scopeSurvivor || s.scope == scopeColdStart {
 		ids = nil // Old members have the number 1, and a survivor has 2.
 	}
 	for _, refs := range [4][]*uint8{ids, volumes, pvcs, pods} {

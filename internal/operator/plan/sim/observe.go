@@ -28,7 +28,7 @@ func (s *State) desired() state.Desired {
 	return state.Desired{
 		Replicas: int(s.spec.replicas), Version: defaultVersion, Paused: s.spec.paused, Hibernated: s.spec.hibernated, FromBackup: s.isBootstrapFromBackup(),
 		Defragmentation:        state.Defragmentation{AllowedNow: s.options.Fragmentation, MinFreePercent: 50, MinFreeBytes: 1, MaxPauseSeconds: 30},
-		CompareIntervalSeconds: compareIntervalSeconds, Move: s.desiredMove(),
+		CompareIntervalSeconds: compareIntervalSeconds, Move: s.desiredMove(), HasStore: s.options.Store,
 		MemberToReplace: s.spec.replace.memberID(), StorageClass: storageClasses[s.spec.class], StorageSize: int64(s.spec.size) * gib,
 	}
 }
@@ -73,6 +73,7 @@ func (s *State) observe(live bool) state.Observation {
 	s.observeRestore(&o)
 	s.observeStagedBackup(&o)
 	s.observeMove(&o)
+	s.observeWitnesses(&o)
 	return o
 }
 
@@ -173,6 +174,9 @@ func (s *State) observePVC(i int, n *node) *state.PVC {
 		Expandable: true, MemberID: memberID(i, n.markedMember), ClusterID: clusterID(n.markedCluster), Unused: s.recovery.started && n.markedCluster == 0,
 	}
 	c.ForeignVolume, c.UniqueWrites = n.markedForeign, n.markedUnique
+	if s.cold.isModeled {
+		c.Volume.Name = pvNames[i][n.pv+1]
+	}
 	if n.expanding {
 		c.PendingExpansion = "its provisioner is at work"
 	}

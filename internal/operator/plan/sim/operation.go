@@ -17,15 +17,17 @@ type operation struct {
 	volume         uint8
 	pvcUID         uint8
 	podUID         uint8
-	transferee     memberRef // the new leader, for opMoveLeader
-	number         int8      // the target replica count, volume size or epoch, depending on kind
-	fromReplicas   int8      // the observed replica count, for opScale
-	members        uint8     // bit mask of the ordinals that remain to be handled
-	step           int8      // index of the next effect, if the action has several
-	config         uint8     // the template's configuration revision, the observed stage for opRotateCAs, or the timeline for opRecordFormed
-	token          uint8     // the bootstrap token
-	onlyLearner    bool      // for opRemoveMember
-	fork           fork      // for opBeginBootstrap and opForceNewCluster
+	transferee     memberRef           // the new leader, for opMoveLeader
+	number         int8                // the target replica count, volume size or epoch, depending on kind
+	fromReplicas   int8                // the observed replica count, for opScale
+	members        uint8               // bit mask of the ordinals that remain to be handled
+	step           int8                // index of the next effect, if the action has several
+	config         uint8               // the template's revision, the stage for opRotateCAs, the timeline for opRecordFormed, or the question
+	token          uint8               // the bootstrap token
+	onlyLearner    bool                // for opRemoveMember
+	isChecked      bool                // for opAdmitClients
+	provenance     [maxPods]provenance // for opRecordIdentity and opRecordFinding
+	fork           fork                // for opBeginBootstrap and opForceNewCluster
 	volumes        [maxPods]uint8
 	epochsToDelete [3]uint8            // for opDeleteOldVolumes: a bit mask of epochs for each ordinal
 	marks          [maxPods]restoreSet // for opRecordSupersession and opLiftSupersession
@@ -64,6 +66,12 @@ const (
 	opRotateCAs
 	opCompareKeys
 	opOpenCluster
+	opRecordIdentity
+	opRecordFinding
+	opAdmitClients
+	opAskStore
+	opDeleteWitnessJob
+	opCreateRestore
 	opBeginBootstrap
 	opResumeBootstrap
 	opFailBootstrap
@@ -93,7 +101,7 @@ var kindNames = [...]string{
 	"nothing", "Apply", "ConfirmFormed", "MarkVolumes", "ScaleStatefulSet", "RecreateStatefulSet", "ExpandVolumes", "AddLearner", "AuthorizeLearner", "Promote",
 	"MoveLeader", "RemoveMember", "DisarmCorrupt", "LeaveService", "DisconnectClients", "JoinService", "DeleteStaleClaim", "ForceDeletePod",
 	"UpdateTemplate", "RecreatePods", "RestartMember", "ValidateSpec", "Defragment", "WriteNoOp", "IssueCertificates", "RotateAuthorities", "CompareKeys",
-	"OpenCluster",
+	"OpenCluster", "RecordIdentity", "RecordFinding", "AdmitClients", "AskStore", "DeleteWitnessJob", "CreateRestore",
 	"BeginBootstrap", "ResumeBootstrap", "FailBootstrap", "ForgetBootstrap", "RecordFormed", "AuthorizeVolumes", "DiscardBootstrap",
 	"BeginRestore", "CancelRestore", "HaltEtcd", "DeleteLostMember", "MarkUniqueWrites", "ForceNewCluster",
 	"VerifyBackup", "SendSnapshot", "SupersedeVolumes", "SwitchEpoch", "RecordEpoch", "RollBackRestore", "CompleteRestore", "DeleteOldVolumes",
@@ -113,6 +121,7 @@ func (o operation) String() string {
 		return fmt.Sprintf("MoveLeader from demo-%d to demo-%d", o.ordinal, o.transferee.ordinal)
 	case slices.Contains([]opKind{
 		opDisarmCorrupt, opRecreateStatefulSet, opApply, opUpdateTemplate, opValidateSpec, opIssueCertificates, opRotateCAs, opCompareKeys, opOpenCluster,
+		opAskStore, opDeleteWitnessJob, opCreateRestore,
 	}, o.kind):
 		return kindNames[o.kind]
 	case o.members != 0:
@@ -136,6 +145,8 @@ func (s *State) newOperation(a action.Action, live bool) operation {
 		return s.withRecoveryArgs(o, a)
 	case o.kind >= opBeginBootstrap || o.kind == opConfirmFormed:
 		return s.withBootstrapArgs(o, a)
+	case o.kind >= opRecordIdentity:
+		return s.withColdStartArgs(o, a)
 	default:
 		return s.withObservedUIDs(s.withClusterArgs(o, a), live)
 	}

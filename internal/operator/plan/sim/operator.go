@@ -25,6 +25,7 @@ func (s *State) addOperatorStep(out *transitions) {
 	d := plan.Next(s.desired(), observation)
 	next := *s
 	next.staleCache = cachedNode{}
+	next.remember(&observation)
 	next.violation = cmp.Or(next.violation, s.checkStatusOnce(&observation, &d))
 	if d.Action == nil || s.isOutOfScope(d.Action) || next.violation != s.violation {
 		if *s != next {
@@ -40,7 +41,8 @@ func (s *State) addOperatorStep(out *transitions) {
 		}
 	}
 	next.pending = s.newOperation(d.Action, live)
-	next.violation = s.checkAction(d.Action)
+	next.violation = cmp.Or(s.checkColdStartAction(d.Action), s.checkAction(d.Action))
+	next.exemptUnwitnessed()
 	if s.bootstrap.recordedCluster == 0 || s.isCoarse() {
 		next.violation = cmp.Or(next.violation, checkBootstrap(d.Action, s.observe(live)))
 	}
@@ -58,6 +60,7 @@ const (
 	scopeBootstrap
 	scopeSurvivor
 	scopeRestore
+	scopeColdStart
 	// scopeStory is the scope of a Story. It omits no action, and does not renumber IDs or clear the grant to merge states.
 	scopeStory
 )
@@ -68,6 +71,10 @@ func (s *State) isCoarse() bool { return s.scope == scopeBootstrap || s.scope ==
 
 // isOutOfScope reports whether the scope omits an action, because that changes a formed cluster.
 func (s *State) isOutOfScope(a action.Action) bool {
+	if s.scope == scopeColdStart {
+		return isAfterColdStart(a)
+	}
+
 	switch a.(type) {
 	case action.ScaleStatefulSet: // A recovery may need more pods before it has a leader.
 		return s.scope == scopeBootstrap || s.scope == scopeSurvivor && s.hasLeader()

@@ -60,14 +60,21 @@ func (s *State) agentReport(i int, n *node) *memberapi.Report {
 		r.Etcd = s.etcdStatus(i, n)
 	}
 	if r.Etcd != nil && s.leader == noOrdinal && n.token == s.bootstrap.activeToken {
-		for k := range s.nodes {
-			if id := s.nodes[k].id; id != 0 {
-				r.LocalMembers = append(r.LocalMembers, etcd.Member{ID: memberID(k, id), PeerURLs: peerURLs[k], IsLearner: s.nodes[k].learner})
-			}
-		}
+		r.LocalMembers = s.listMembers()
 	}
 	s.reportRecovery(n, r)
+	s.reportColdStart(i, n, r)
 	return r
+}
+
+// listMembers returns the member list as an agent reads it without a quorum.
+func (s *State) listMembers() (members etcd.Members) {
+	for k := range s.nodes {
+		if id := s.nodes[k].id; id != 0 {
+			members = append(members, etcd.Member{ID: memberID(k, id), PeerURLs: peerURLs[k], IsLearner: s.nodes[k].learner})
+		}
+	}
+	return members
 }
 
 // falsifyReport makes the faulty agent report another member as corrupt, although no such alarm exists. False reports

@@ -47,6 +47,8 @@ func StandardScenarios() []Scenario {
 		{"forks: an in-place restore that loses its status", Options{Members: 3, Faults: 1, Changes: 1, RestoreOnly: true, StatusLoss: true}},
 		{"forks: a survivor of three that loses its status", Options{Members: 3, Faults: 4, SurvivorOnly: true, StatusLoss: true}},
 		{"forks: a survivor of five that loses its status", Options{Members: 5, Faults: 3, SurvivorOnly: true, StatusLoss: true}},
+		{"restored volumes: one member with a store, two writes, three faults", Options{Members: 1, Faults: 3, Changes: 2, RestoredVolumes: true, Store: true}},
+		{"restored volumes: three members with a store, one write, one fault", Options{Members: 3, Faults: 1, Changes: 1, RestoredVolumes: true, Store: true}},
 	}
 }
 

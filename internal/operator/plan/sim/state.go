@@ -37,6 +37,7 @@ type coreState struct {
 	recovery    survivorRecovery
 	history     history
 	move        move
+	cold        coldStart
 	scope       scope
 	// joining is the record's entry for the last authorized learner.
 	joining    joinRecord

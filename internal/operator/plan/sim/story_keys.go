@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -149,7 +150,7 @@ func (s *Story) applyToKeys(a action.Action) {
 }
 
 func (k *keyspace) overlayStatus(i int, v *volumeOverlay, e *memberapi.Etcd) {
-	e.Revision, e.Compacted, e.NoSpace, e.Comparing = k.revision, k.compacted, k.noSpaceAlarms, k.comparing
+	e.Revision, e.Compacted, e.NoSpace, e.Comparing = cmp.Or(e.Revision, k.revision), k.compacted, k.noSpaceAlarms, k.comparing
 	e.DBSize, e.DBSizeInUse, e.Quota, e.Defragmented = v.db.size<<20, v.db.inUse<<20, v.db.quota<<20, v.db.lastDefrag
 	e.VolumeNearlyFull, e.Usage = v.nearlyFull, k.measure(&v.db)
 	for _, text := range k.corruptAlarms {

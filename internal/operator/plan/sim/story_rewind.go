@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -22,7 +23,7 @@ func (s *Story) overlayRewind(o *state.Observation) {
 	for i, m := range o.Members {
 		v := &s.members[i].volume
 		if m.Agent != nil && m.Agent.Etcd != nil {
-			m.Agent.Etcd.Position = v.position
+			m.Agent.Etcd.Position = cmp.Or(v.position, m.Agent.Etcd.Position)
 		}
 		if v.revertedTo != 0 && m.HasFormedVolume() {
 			m.Agent.Volume.Authorization.ClusterID = v.revertedTo

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
+	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -44,11 +46,19 @@ func (s *Story) storeKeywords() keywords {
 		"fork":    withParsed(func(revision int64) { newest().ForkRevision = revision }),
 		"began":   withParsed(func(unix int64) { newest().BeganUnix = unix }),
 		"of":      func(cluster string) { newest().Cluster = cluster }, // namespace/name
-		"exclude": withParsed(func(id etcd.ClusterID) { s.desired.ExcludedTimelines = append(s.desired.ExcludedTimelines, id) }),
-		"fails":   &st.failure, // the Job's message; a failed Job is retried when this changes
+		"exclude": s.excludeTimelines,                                  // the whole list
+		"fails":   &st.failure,                                         // the Job's message; a failed Job is retried when this changes
 		"slow":    &st.isSlow,
 		"answers": func() { st.failure, st.isSlow = "", false },
 	}
+}
+
+func (s *Story) excludeTimelines(ids string) (err error) {
+	s.desired.ExcludedTimelines = list.Map(splitCommas(ids), func(text string) (id etcd.ClusterID) {
+		err = errors.Join(err, assignValue(&id, text))
+		return id
+	})
+	return err
 }
 
 func (s *Story) witnessScope(q state.StoreQuestion) string {

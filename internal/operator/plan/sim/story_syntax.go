@@ -20,6 +20,7 @@ import (
 //	member demo-0 key=value ...              see podKeywords and volumeKeywords
 //	cluster key=value ...                    see clusterKeywords; likewise etcd, certificates, rotation, origin, restore, auth, request, image, move, stop
 //	store revision=120 successor=b2 ...      see storeKeywords
+//	volumes snapshot written copied=demo-0   see restoredVolumeKeywords
 //	object StatefulSet/demo Drifted "image"
 //	validation Failed "heartbeat must be positive" | Unschedulable:"no node"
 //	refused ExpandVolumes "exceeded quota"   the API server permanently rejects an action
@@ -36,7 +37,7 @@ func (s *Story) ApplyLine(line string) error {
 	if subjectKeywords, ok := map[string]func() keywords{
 		"cluster": s.clusterKeywords, "etcd": s.etcdKeywords, "certificates": s.certificateKeywords, "image": s.imageKeywords, "move": s.moveKeywords,
 		"rotation": s.rotationKeywords, "origin": s.originKeywords, "restore": s.restoreKeywords, "auth": s.authKeywords, "request": s.requestKeywords,
-		"store": s.storeKeywords, "stop": s.stopKeywords,
+		"store": s.storeKeywords, "volumes": s.restoredVolumeKeywords, "stop": s.stopKeywords,
 	}[subject]; ok {
 		return subjectKeywords().applyArgs(args)
 	}

@@ -149,6 +149,7 @@ func (s *State) forceNewCluster(i int, f fork) {
 	b.activeToken, s.history.forks[b.grantCount] = b.grantCount, f
 	n.authorizedID++
 	n.marks, n.superseded = 0, false
+	n.data.provenance, n.gate = provenance{}, gate{}
 	n.halted, n.isSurvivor, n.token, n.id, n.started, n.idUsed = false, true, b.activeToken, n.authorizedID, true, true
 	for k := range s.nodes {
 		if k != i {

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -16,8 +17,8 @@ type Transition struct {
 
 // String returns the transition's label with its arguments, as it appears in a trace.
 func (tr Transition) String() string {
-	if tr.label == writeAcknowledged {
-		return fmt.Sprintf(string(writeAcknowledged), joinNames(uint8(tr.arg), " and "))
+	if slices.Contains(labelsWithMembers, tr.label) {
+		return fmt.Sprintf(string(tr.label), joinNames(uint8(tr.arg), " and "))
 	}
 	line := strings.Replace(string(tr.label), "%d", strconv.Itoa(int(tr.arg)), 1)
 	return strings.Replace(line, "%s", tr.operation.String(), 1)
@@ -68,5 +69,6 @@ func (s *State) collectTransitions(out *transitions) transitions {
 	s.addRestoreEvents(out)
 	s.addFaults(out)
 	s.addSpecChanges(out)
+	s.addColdStartChanges(out)
 	return *out
 }

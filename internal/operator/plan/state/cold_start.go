@@ -43,9 +43,12 @@ func (o *Observation) IsServing() bool {
 	return hasLeader && slices.ContainsFunc(o.Members, func(m Member) bool {
 		status := m.etcdStatus()
 		isOpenVoter := status != nil && !m.AwaitsCheck() && !status.IsLearner && status.ClusterID == o.Record.ClusterID
-		return isOpenVoter && status.Term >= leader.Agent.Etcd.Term
+		return isOpenVoter && m.hasAppliedTermOf(leader)
 	})
 }
+
+// hasAppliedTermOf reports whether a running member has applied an entry of the leader's term, and so has the leader's history.
+func (m Member) hasAppliedTermOf(leader Member) bool { return m.Agent.Etcd.Term >= leader.Agent.Etcd.Term }
 
 // IsCold reports whether the members have a quorum, and wait for the check before any of them serves.
 func (o *Observation) IsCold() bool {
@@ -57,6 +60,15 @@ func (o *Observation) IsCold() bool {
 func (o *Observation) ColdLeader() (Member, bool) {
 	leader, _ := o.LeadingMember()
 	return leader, o.IsCold() && leader.ColdStart().Revision > 0
+}
+
+// HasCheckedQuorum reports whether the check of a cold start covers every acknowledged write. Each write is on a quorum of
+// original volumes, and so on one member of any such quorum. A voter that does not answer may run on a copy.
+func (c *Cluster) HasCheckedQuorum() bool {
+	_, isCold := c.ColdLeader()
+	replicas, voters := c.voterReplicas()
+	originals := list.Filter(replicas, func(m Member) bool { return c.HasClusterData(m) && m.Revision() > 0 && !m.IsCopy() })
+	return isCold && etcd.HasQuorum(len(originals), voters)
 }
 
 // startsToCheck returns the cold starts that need the store's answer. A member that joins a leader without one needs none.
@@ -139,5 +151,8 @@ func (c *Cluster) CanSpareCopies() bool {
 	if !c.IsServing() {
 		return voters > 0 && !c.CopiesPrevail()
 	}
-	return etcd.HasQuorum(len(list.Filter(replicas, func(m Member) bool { return m.IsHealthy() && !m.IsCopy() })), voters)
+
+	leader, _ := c.LeadingMember()
+	originals := list.Filter(replicas, func(m Member) bool { return m.IsHealthy() && !m.IsCopy() && m.hasAppliedTermOf(leader) })
+	return etcd.HasQuorum(len(originals), voters)
 }

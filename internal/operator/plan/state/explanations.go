@@ -120,6 +120,8 @@ func (m Member) describeAgentState() string {
 		return "etcd runs, but is not Ready yet"
 	case memberapi.StateStopping:
 		return "it is stopping"
+	case memberapi.StateHeld:
+		return "etcd does not run, because its volume may not have the newest data"
 	case memberapi.StateRemoved:
 		return "the cluster has removed it"
 	case memberapi.StateRefused:

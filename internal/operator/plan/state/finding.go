@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 )
@@ -64,14 +65,45 @@ func (c *Cluster) JudgeData() *memberapi.Finding {
 	if c.IsServing() {
 		return c.judgeServingCluster(recorded)
 	}
+	if conflict := c.findConflictingLogs(); conflict != nil {
+		judged := *gravest(conflict, recorded)
+		judged.Late, judged.WasLate = false, conflict.WasLate || recorded.HasServed()
+		return &judged
+	}
 	if !recorded.Holds() {
 		return recorded
 	}
-	fromStore := c.compareWithStore(recorded.Revision)
-	if fromStore != nil && fromStore.Kind == recorded.Kind && fromStore.NewestRevision == recorded.NewestRevision {
-		return fromStore // The store is the witness that a restore can use.
+
+	// Of equal findings the store's counts, because a restore can use that witness.
+	judged := *gravest(c.compareWithStore(recorded.Revision), recorded)
+	judged.WasLate = recorded.WasLate
+	return &judged
+}
+
+// CanCompareData reports whether JudgeData looks at the running members. Otherwise it repeats what the volumes record.
+func (c *Cluster) CanCompareData() bool {
+	_, isCold := c.ColdLeader()
+	return isCold || c.IsServing() || c.findConflictingLogs() != nil
+}
+
+// findConflictingLogs returns a finding if the voters can never be a quorum again, because one has overwritten the entries of
+// another and too many of the rest are held. That follows if a copy has voted for a member that lagged. Otherwise it returns nil.
+func (c *Cluster) findConflictingLogs() *memberapi.Finding {
+	replicas, voters := c.voterReplicas()
+	running := list.Filter(replicas, func(m Member) bool { return c.HasClusterData(m) && m.Agent.Etcd != nil && m.Agent.Etcd.Position != nil })
+	if c.HasQuorum() || len(running) == 0 {
+		return nil
 	}
-	return gravest(recorded, fromStore)
+
+	elected := slices.MaxFunc(running, func(a, b Member) int { return cmp.Compare(a.Agent.Etcd.Position.Term, b.Agent.Etcd.Position.Term) })
+	overwritten := list.Filter(running, func(m Member) bool { return elected.Agent.Etcd.Position.Overwrites(*m.Agent.Etcd.Position) })
+	if len(overwritten) == 0 || etcd.HasQuorum(voters-len(overwritten)-len(list.Filter(replicas, Member.IsHeld)), voters) {
+		return nil
+	}
+	return &memberapi.Finding{
+		Kind: memberapi.FindingBehind, Witness: memberapi.WitnessMember, WasLate: !elected.AwaitsCheck(),
+		Revision: c.HighestRevision(), NewestRevision: slices.Max(list.Map(overwritten, Member.Revision)),
+	}
 }
 
 // judgeColdStart compares the revision that the members would serve with every witness. Copies lead to a new timeline from
@@ -84,18 +116,24 @@ func (c *Cluster) judgeColdStart(leader Member, recorded *memberapi.Finding) *me
 		copied = &memberapi.Finding{Kind: memberapi.FindingCopied, Witness: memberapi.WitnessVolumes}
 	}
 
-	// The revisions of a cluster that has served since its finding prove nothing, and a successor does not go away.
-	if recorded != nil && !recorded.Late && recorded.Kind != memberapi.FindingSuperseded && recorded.NewestRevision <= served {
+	// Volumes that have come back end a finding, unless clients were served meanwhile. A successor does not go away.
+	hasServed := recorded.HasServed()
+	if recorded != nil && !hasServed && recorded.Kind != memberapi.FindingSuperseded && recorded.NewestRevision <= served {
 		recorded = nil
 	}
 
-	finding := gravest(c.compareWithStore(served), recorded,
-		findBehind(served, highest, memberapi.WitnessMember), findBehind(served, c.highestSeenRevision(), memberapi.WitnessOperator), copied)
+	finding := gravest(findBehind(served, highest, memberapi.WitnessMember), c.compareWithStore(served), recorded,
+		findBehind(served, c.highestSeenRevision(), memberapi.WitnessOperator), copied)
 	if finding == nil {
 		return nil
 	}
+
 	judged := *finding
-	judged.Revision, judged.Late = highest, finding.Late && c.IsPlannedRestart()
+	if isFromEarlierStart := hasServed && finding == recorded && finding.Kind == memberapi.FindingBehind; !isFromEarlierStart {
+		judged.Revision = highest
+	}
+	judged.Late = finding.Late && c.IsPlannedRestart()
+	judged.WasLate = hasServed && !judged.Late
 	return &judged
 }
 
@@ -107,12 +145,12 @@ func (c *Cluster) judgeServingCluster(recorded *memberapi.Finding) *memberapi.Fi
 		copied = &memberapi.Finding{Kind: memberapi.FindingCopied, Witness: memberapi.WitnessVolumes}
 	}
 
-	finding := gravest(recorded, c.compareWithStore(c.revisionAtColdStart()), copied)
+	finding := gravest(recorded, c.compareWithStore(cmp.Or(c.revisionAtColdStart(), c.HighestRevision())), copied)
 	if finding == nil {
 		return nil
 	}
 	judged := *finding
-	judged.Late = true
+	judged.Late, judged.WasLate = true, false
 	return &judged
 }
 
@@ -175,10 +213,14 @@ func (c *Cluster) HighestRevision() (revision int64) {
 
 // highestSeenRevision returns the highest revision that the operator knows the timeline to have served.
 func (o *Observation) highestSeenRevision() int64 {
+	revision := o.SeenRevision
 	if rewind := o.Record.Rewind; rewind != nil && rewind.ClusterID == o.Record.ClusterID {
-		return max(o.SeenRevision, rewind.Revision)
+		revision = max(revision, rewind.Revision)
 	}
-	return o.SeenRevision
+	if hibernation := o.Record.Hibernation; hibernation.ClusterID == o.Record.ClusterID {
+		revision = max(revision, hibernation.Revision)
+	}
+	return revision
 }
 
 // IsPlannedRestart reports whether Quorate itself has just stopped the last serving member. No other site has taken over meanwhile.

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -142,10 +143,22 @@ func (o *Observation) positionOf(m *Member) *memberapi.Position {
 	return m.Agent.Etcd.Position
 }
 
+// positionOfHeldCopy returns the position at which a copy was stopped to be replaced, or nil. It has lost writes if the originals
+// were reverted.
+func (o *Observation) positionOfHeldCopy(m *Member) *memberapi.Position {
+	if m == nil || !m.IsHeld() || m.Agent.Database == nil || !m.HasProvenance() || m.Agent.Volume.Authorization.ClusterID != o.Record.ClusterID {
+		return nil
+	}
+	if finding := m.Provenance().Finding; finding == nil || !finding.Alone || finding.Kind != memberapi.FindingCopied {
+		return nil
+	}
+	return &memberapi.Position{Term: m.Agent.Database.Term, Index: m.Agent.Database.Index}
+}
+
 // HasDiverged reports whether a member claims to have applied entries that others have overwritten. It takes two
 // others, so that a pod can accuse only itself. m may be nil.
 func (o *Observation) HasDiverged(m *Member) bool {
-	own := o.positionOf(m)
+	own := cmp.Or(o.positionOf(m), o.positionOfHeldCopy(m))
 	return own != nil && len(list.Filter(o.Members, func(other Member) bool {
 		position := o.positionOf(&other)
 		return position != nil && position.Overwrites(*own)
