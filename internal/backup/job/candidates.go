@@ -108,15 +108,18 @@ func (cs candidates) heads() candidates {
 // compareData orders the timeline with more data first. That is the one with more writes since a common ancestor. Unrelated
 // timelines have no common revisions, so the size of their databases decides.
 func (cs candidates) compareData(a, b span) int {
+	known := cs.spans()
+	a, b = a.acrossMoves(known), b.acrossMoves(known)
+
 	size := func(s span) (largest int64) {
 		for _, c := range cs.newestOfEach() {
-			if c.TimelineID() == s.ID || s.Lineage != 0 && c.Timeline.Lineage == s.Lineage {
+			isRelated := s.Lineage != 0 && c.span().acrossMoves(known).Lineage == s.Lineage
+			if c.TimelineID() == s.ID || isRelated {
 				largest = max(largest, c.Plain.Size)
 			}
 		}
 		return largest
 	}
-	known := cs.spans()
 	return cmp.Or(cmp.Compare(size(b), size(a)), cmp.Compare(b.countWrites(known), a.countWrites(known)))
 }
 

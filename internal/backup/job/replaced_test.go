@@ -130,6 +130,25 @@ func TestOldSiteWritesOn(t *testing.T) {
 	h.wantSelected(h.wantQuestion(a.restoreOf(), advice.ExcludeFromRestore), a)
 }
 
+// TestSourceOfMoveWritesOn verifies that only the writes since a move decide, although the moved cluster has a lineage of its own.
+func TestSourceOfMoveWritesOn(t *testing.T) {
+	h := newHistory(t)
+	a := h.startSite("prod/demo/", 1).run(1)
+	b := a.moveTo(2, a.dir).run(2)
+	a.archive(3, 2)
+	h.wantSelected(h.wantQuestion(a.restoreOf(), advice.ExcludeFromRestore), b)
+
+	// The source's last backup is older, and so smaller. Its archive has more.
+	larger := b.backUp(4)
+	larger.Plain.Size *= 2
+	larger.Sign(h.signer)
+	h.putManifest(4, larger)
+	a.archiveAt(atHour(5), a.revision()+2, 9)
+	if got := h.wantQuestion(a.restoreOf(), advice.ExcludeFromRestore).Exclude; !slices.Equal(got, []string{"2"}) {
+		t.Errorf("the advice excludes %v, want the moved cluster", got)
+	}
+}
+
 // TestSelectorOfDescendant follows a cluster that an exercise has moved to another namespace and back, and that is then lost.
 func TestSelectorOfDescendant(t *testing.T) {
 	for name, travel := range map[string]func(from site, hour int, id etcd.ClusterID, dir string) site{

@@ -82,17 +82,37 @@ func hasTimeline(spans []span, id etcd.ClusterID) bool {
 	return slices.ContainsFunc(spans, func(s span) bool { return s.ID == id })
 }
 
+func findTimeline(spans []span, id etcd.ClusterID) (span, bool) {
+	i := slices.IndexFunc(spans, func(s span) bool { return s.ID == id })
+	if i < 0 {
+		return span{}, false
+	}
+	return spans[i], true
+}
+
+// acrossMoves returns s with the known timelines from which its data was moved as further ancestors, and with their lineage. The
+// record of a move has neither.
+func (s span) acrossMoves(known []span) span {
+	for range known { // Records are untrusted, and may form a cycle.
+		root, _ := findTimeline(known, s.Lineage)
+		source, isKnown := findTimeline(known, root.Ended())
+		if !root.IsMove() || !isKnown {
+			break
+		}
+		s.Lineage, s.Ancestors = source.Lineage, slices.Concat(s.Ancestors, []etcd.ClusterID{source.ID}, source.Ancestors)
+	}
+	return s
+}
+
 // countWrites returns how many revisions the newest state of s has from its own timeline and from its known ancestors.
 func (s span) countWrites(known []span) int64 {
 	writes, reached := max(0, s.lastRevision()-s.FirstRevision), s.ForkRevision
 	for _, id := range s.Ancestors {
-		i := slices.IndexFunc(known, func(other span) bool { return other.ID == id })
-		if i < 0 {
-			reached = 0
-			continue
+		ancestor, isKnown := findTimeline(known, id)
+		if isKnown {
+			writes += max(0, cmp.Or(reached, ancestor.lastRevision())-ancestor.FirstRevision)
 		}
-		writes += max(0, cmp.Or(reached, known[i].lastRevision())-known[i].FirstRevision)
-		reached = known[i].ForkRevision
+		reached = ancestor.ForkRevision
 	}
 	return writes
 }
@@ -153,11 +173,10 @@ func (s span) forkRevisionOf(earlier etcd.ClusterID, known []span) int64 {
 			return s.ForkRevision
 		}
 
-		i := slices.IndexFunc(known, func(other span) bool { return other.ID == parent })
-		if i < 0 {
+		var isKnown bool
+		if s, isKnown = findTimeline(known, parent); !isKnown {
 			break
 		}
-		s = known[i]
 	}
 	return 0
 }
