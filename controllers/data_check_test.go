@@ -21,7 +21,9 @@ var lateFinding = &memberapi.Finding{Kind: memberapi.FindingBehind, Witness: mem
 // setFinding puts a finding on all volumes, or removes it.
 func (f *clusterFixture) setFinding(finding *memberapi.Finding) {
 	for _, agent := range f.agents {
-		agent.updateReport(func(r *memberapi.Report) { r.Volume.Provenance = &memberapi.Provenance{HasStore: true, Finding: finding} })
+		agent.updateReport(func(r *memberapi.Report) {
+			r.Volume.Provenance = &memberapi.Provenance{HasStore: true, Finding: finding}
+		})
 	}
 }
 
