@@ -44,6 +44,9 @@ func (r *EtcdClusterReconciler) observeAndPlan(ctx context.Context, observer *ob
 	if err := observer.ObserveStoreCheck(ctx, cluster, observed); err != nil {
 		return nil, fmt.Errorf("observe: %w", err)
 	}
+	if rejection := decision.DescribeRejectedQuestion(&observed.Observation); rejection != nil {
+		observed.Observation.StoreCheck.Problem = rejection
+	}
 	return &clusterPlan{cluster, observed, r.planWithinLimit(cluster, observed)}, nil
 }
 

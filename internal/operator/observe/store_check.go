@@ -20,7 +20,6 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
-	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -109,11 +108,7 @@ func (o *Observer) ObserveStoreCheck(ctx context.Context, c *v1alpha1.EtcdCluste
 		return err
 	}
 
-	if err := o.observeStoreAnswer(ctx, c, *question, status, res); err != nil {
-		return err
-	}
-	check.Problem = cmp.Or(decision.DescribeRejectedQuestion(&res.Observation), check.Problem)
-	return nil
+	return o.observeStoreAnswer(ctx, c, *question, status, res)
 }
 
 // observeStoreAnswer stores in res the answer to the question, or else the problem and the next Job.
