@@ -54,8 +54,12 @@ func (s *benchCluster) memberName(ordinal int) string { return fmt.Sprintf("%s-%
 
 // resize patches spec.replicas. It does not wait.
 func (s *benchCluster) resize(ctx context.Context, members int32) error {
+	return s.patch(ctx, func(c *v1alpha1.EtcdCluster) { c.Spec.Replicas = members })
+}
+
+func (s *benchCluster) patch(ctx context.Context, edit func(*v1alpha1.EtcdCluster)) error {
 	base := s.object.DeepCopy()
-	s.object.Spec.Replicas = members
+	edit(s.object)
 	return s.b.Patch(ctx, s.object, client.MergeFrom(base))
 }
 

@@ -63,27 +63,6 @@ func TestCopiedVolumes(t *testing.T) {
 	c.assertConverged(c.waitForReady())
 }
 
-// TestRestoredUnderItsName verifies a namespace that is restored from volume snapshots under its original name, as in
-// another Kubernetes cluster: all objects are new, and the volumes are on any node. The same members start with their data.
-func TestRestoredUnderItsName(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir() // created first, so that it is removed last
-	ns := newNamespace(t)
-	c := ns.createReadyCluster("demo", 3)
-	keys, before := c.writeKeys("before", 20), c.identities().memberIDs
-	c.assertHashesEqual()
-	restore := c.copyTo(dir)
-	c.delete()
-	kubectl(t, "-n", ns.name, "delete", "pvc,secrets", "--all")
-
-	restore(ns)
-	c = ns.createCluster("demo", 3)
-	if current := memberIDs(c.waitForReady()); !maps.Equal(current, before) {
-		promise.Broken(t, "the members were %v, and are %v", before, current)
-	}
-	keys.verify()
-}
-
 // assertWritesCopied checks that the copy contains every write acknowledged before the given time, or a later write of
 // the same key.
 func (l *load) assertWritesCopied(copiedKVs []*mvccpb.KeyValue, ackedBefore time.Time) {

@@ -12,6 +12,6 @@ func (h *Handler) admit(req memberapi.AdmitRequest) (followUp func() error, err 
 	if v.Server == nil || v.Record.Authorization.ClusterID != req.ClusterID || !v.Server.Admit(req) {
 		return nil, memberapi.Refuse("", "etcd has stopped since the check. Read the report again.")
 	}
-	h.Log.Info("clients are admitted", zap.Bool("checked", req.Checked))
+	h.Log.Info("the operator has checked the cold start", zap.Bool("complete", req.Checked))
 	return nil, nil
 }

@@ -86,6 +86,7 @@ func (s *Server) watchService(log *zap.Logger) {
 			if !s.guardGate(gate, layout.LastServed(), log) {
 				return
 			}
+			log.Info("clients are admitted", zap.Duration("waited", gate.waited()))
 			lastServed = time.Now()
 		}
 

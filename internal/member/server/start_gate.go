@@ -21,6 +21,8 @@ type startGate struct {
 	state memberapi.ColdStart
 	// isChecked is true once the operator has nothing left to check. The gate is then open.
 	isChecked bool
+	// confirmedAt is the time of the first linearizable read, or zero.
+	confirmedAt time.Time
 }
 
 func newStartGate() *startGate {
@@ -68,7 +70,18 @@ func (g *startGate) report() *memberapi.ColdStart {
 func (g *startGate) setRevision(revision int64) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.state.Revision = revision
+	g.state.Revision, g.confirmedAt = revision, time.Now()
+}
+
+// waited returns for how long the open gate has kept clients from an etcd that could have served them.
+func (g *startGate) waited() time.Duration {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+
+	if g.confirmedAt.IsZero() {
+		return 0
+	}
+	return max(0, time.UnixMilli(g.state.UnixMilli).Sub(g.confirmedAt))
 }
 
 // AwaitsCheck reports whether the gate of a cold start is closed. It takes no lock.
