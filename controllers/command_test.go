@@ -58,7 +58,7 @@ var commandValues = []any{
 	"version", "3.7.3", "replicas", 5, "size", "2Gi", "quota", "512Mi", "storageClass", "fast", "pause", "10s", "keys", "example.com/a, example.com/b",
 	"cpu", "200m", "cpuLimit", "1", "memory", "512Mi", "memoryLimit", "1Gi", "taint", "dedicated", "pullSecret", "registry",
 	"field", "nodeSelector", "path", "topologySpreadConstraints/0", "store", "other", "backup", "demo.20260101", "time", "2026-01-01T00:00:00Z",
-	"exclude", "a1, demo.20260101", "original", "main", "newNamespace", "b", "newCluster", "demo",
+	"timelines", "a1,a2", "exclude", "a1, demo.20260101", "original", "main", "newNamespace", "b", "newCluster", "demo",
 }
 
 // presupposedSpecs has what the README's spec must also have before Quorate gives an advice.
@@ -69,6 +69,7 @@ var presupposedSpecs = map[string]string{
 	advice.BootstrapOtherHistory.Name:     bootstrapSpec,
 	advice.DeclareCopy.Name:               bootstrapSpec,
 	advice.ExcludeAtBootstrap.Name:        bootstrapSpec,
+	advice.ExcludeSuccessor.Name:          bootstrapSpec,
 	advice.GiveCopyOwnStore.Name:          bootstrapSpec,
 	advice.RecoverMovedCluster.Name:       bootstrapSpec,
 	advice.SelectOwnInstead.Name:          bootstrapSpec,

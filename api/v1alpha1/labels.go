@@ -35,6 +35,9 @@ const CreatedByPlugin = "kubectl-quorate"
 const (
 	// AnnotationReplace is set by a user on an EtcdCluster to declare a member lost. Its value is the member ID.
 	AnnotationReplace = GroupName + "/replace"
+	// AnnotationExclude is set by a user on an EtcdCluster whose spec cannot have bootstrap.restore.exclude. Its value is the IDs of
+	// timelines, separated by commas. They do not count as successors of the cluster.
+	AnnotationExclude = GroupName + "/exclude"
 	// AnnotationRotateCA is set by a user on an EtcdCluster to rotate its CAs. Each new value starts one rotation.
 	AnnotationRotateCA = GroupName + "/rotate-ca"
 	// AnnotationApprove is set by a user on an EtcdCluster to approve one restart of a supervised update. Its value is

@@ -8,6 +8,9 @@ var (
 		plugin("restore {cluster} --survivor"), deletes("the writes that no member has"), see("docs/cold-start.md#choose"))
 	KeepMostCompleteLog = define("KeepMostCompleteLog", "To keep all writes, start a new timeline from the member that has them",
 		plugin("restore {cluster} --survivor"), deletes("only the older volumes of the other members"), see("docs/cold-start.md#choose"))
-	ExcludeSuccessor = define("ExcludeSuccessor", "If that timeline is not wanted, stop its cluster, and exclude it. This cluster keeps its ID and all its data",
-		patchCluster(`spec.bootstrap.restore.exclude=[{exclude...}]`), givesUp)
+	ExcludeSuccessor = define("ExcludeSuccessor", excludeSuccessor, patchCluster(`spec.bootstrap.restore.exclude=[{exclude...}]`), givesUp)
+
+	ExcludeSuccessorByAnnotation = define("ExcludeSuccessorByAnnotation", excludeSuccessor, annotateCluster("exclude={timelines}"), givesUp)
 )
+
+const excludeSuccessor = "If that timeline is not wanted, stop its cluster, and exclude it. This cluster keeps its ID and all its data"

@@ -23,10 +23,13 @@ func (h *Handler) Report() memberapi.Report {
 		Confirmed: record.SuspectedLoss != nil && record.SuspectedLoss.Reason == v.Reason,
 		Volume: memberapi.Volume{
 			ID: record.ID, Contents: v.Contents, EmptyStarts: record.EmptyStarts, RestartWouldCount: record.RestartWouldCount(volume.CurrentUptime()),
-			Authorization: record.Authorization, Halted: record.Halted, Survived: record.Survived, Provenance: &v.Provenance,
+			Authorization: record.Authorization, Halted: record.Halted, Survived: record.Survived,
 		},
 		Binary: etcdline.BinaryVersion().String(), Trust: h.Config.Trust(v.Server), Snapshot: snapshot, Archive: h.ArchiveStatus(),
 		AgentVersion: version.Version, VolumeFormat: volume.Format,
+	}
+	if record.ID != "" {
+		r.Volume.Provenance = &v.Provenance
 	}
 	r.Upgrade, r.Volume.UpgradeSnapshot = h.Upgrade.Status()
 	if v.State == memberapi.StateHalted {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
@@ -71,7 +72,7 @@ func mayBeOtherLineage(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) bool {
 // findFormerLineages returns the lineages in the schedule's store that the cluster does not continue, unless the user
 // has acknowledged them, or has excluded them from the bootstrap. c may be nil.
 func findFormerLineages(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, stored []v1alpha1.StoredCluster) (former []scheduleplan.Lineage) {
-	excluded := listExcluded(c)
+	excluded := storeref.ListExcluded(c)
 	for _, l := range stored {
 		isForeign := l.Relation != "" || isOtherLineage(c, l.ID, l.Timeline)
 		if isForeign && !slices.Contains(s.Spec.AcknowledgedClusterIDs, l.ID) && !slices.Contains(excluded, l.Timeline) {
@@ -82,14 +83,6 @@ func findFormerLineages(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster,
 		}
 	}
 	return former
-}
-
-// listExcluded returns spec.bootstrap.restore.exclude. c may be nil.
-func listExcluded(c *v1alpha1.EtcdCluster) []string {
-	if c == nil || c.Spec.Bootstrap == nil || c.Spec.Bootstrap.Restore == nil {
-		return nil
-	}
-	return c.Spec.Bootstrap.Restore.Exclude
 }
 
 // isUnconfirmed reports whether b is inherited, and its data has not been found in the store.

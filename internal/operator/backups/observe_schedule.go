@@ -335,7 +335,7 @@ func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, 
 	summary.Blocker, summary.UnreadableCount = ScheduleBlocker(s), int(s.Status.UnreadableBackups)
 	summary.CheckFailure, summary.CheckedAt = findCheckFailure(s), ptr.Deref(s.Status.LastStoreCheckTime, metav1.Time{}).Time
 	summary.FormerLineages = findFormerLineages(s, c, s.Status.StoredClusters)
-	summary.Acknowledged, summary.Excluded = s.Spec.AcknowledgedClusterIDs, listExcluded(c)
+	summary.Acknowledged, summary.Excluded = s.Spec.AcknowledgedClusterIDs, storeref.ListExcluded(c)
 	switch {
 	case !parseError.IsEmpty():
 		summary.IdleCause, summary.IdleAdvice = "cannot be used. "+parseError.Explanation(), parseError.Advice

@@ -36,7 +36,8 @@ const (
 
 // observeOwnStore chooses the store that a cold start asks. It reads only the cache.
 func (o *Observer) observeOwnStore(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
-	for _, entry := range listExcluded(c) {
+	res.Desired.ExcludesByAnnotation = !storeref.CanExcludeInSpec(c)
+	for _, entry := range storeref.ListExcluded(c) {
 		var id etcd.ClusterID
 		if id.UnmarshalText([]byte(entry)) == nil && id.String() == entry { // The Job compares the text.
 			res.Desired.ExcludedTimelines = append(res.Desired.ExcludedTimelines, id)
@@ -57,14 +58,6 @@ func (o *Observer) observeOwnStore(ctx context.Context, c *v1alpha1.EtcdCluster,
 			res.Desired.HasStore, res.ownStore = true, use
 			break
 		}
-	}
-	return nil
-}
-
-// listExcluded returns spec.bootstrap.restore.exclude.
-func listExcluded(c *v1alpha1.EtcdCluster) []string {
-	if b := c.Spec.Bootstrap; b != nil && b.Restore != nil {
-		return b.Restore.Exclude
 	}
 	return nil
 }
@@ -169,7 +162,7 @@ func adviseOnOwnStoreName(c *v1alpha1.EtcdCluster, use storeref.Use) advice.Advi
 func newWitnessRequest(
 	c *v1alpha1.EtcdCluster, q state.StoreQuestion, store *v1alpha1.EtcdBackupStore, job v1alpha1.JobTemplate, now time.Time,
 ) resource.WitnessRequest {
-	question := backupformat.Witness{Timeline: q.Timeline, Exclude: listExcluded(c)}
+	question := backupformat.Witness{Timeline: q.Timeline, Exclude: storeref.ListExcluded(c)}
 	if q.BeforeUnixMilli != 0 {
 		question.Before = time.UnixMilli(q.BeforeUnixMilli).UTC()
 	}

@@ -60,6 +60,7 @@ var effects = []struct {
 	{`patch storageclass.storage.k8s.io (\S+) allowVolumeExpansion=true`, "$2", findPVCsOfClass},
 
 	{annotation + `(operator|approve)=(\S+)`, "cluster $1=$2", nil},
+	{annotation + `exclude=(\S+)`, "store exclude=$1", nil},
 	{annotation + `replace-`, "cluster replace=0", nil},
 	{annotation + `rotate-ca=\$\(date \+%s\)`, "rotation name=now", nil},
 	{annotation + `source-stopped(?:-|=(\S+))`, "move sourceStopped=$1", nil},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/advice"
@@ -136,7 +137,9 @@ func reportFinding(c *state.Cluster, finding *memberapi.Finding) *decision.Decis
 }
 
 // isSettled is false while the next observation may end a finding, or find the member that has the missing writes.
-func isSettled(c *state.Cluster) bool { return len(findReturnedMembers(c))+len(findSilentMembers(c)) == 0 }
+func isSettled(c *state.Cluster) bool {
+	return len(findReturnedMembers(c))+len(findSilentMembers(c)) == 0
+}
 
 func findSilentMembers(c *state.Cluster) []state.Member {
 	return list.Filter(c.ExpectedMembers(), func(m state.Member) bool { return m.Agent == nil })
@@ -158,6 +161,9 @@ func listChoices(c *state.Cluster, finding *memberapi.Finding) []advice.Advice {
 		return []advice.Advice{advice.AcceptVolumes}
 	case finding.Kind == memberapi.FindingSuperseded && finding.Witness == memberapi.WitnessStore:
 		excluded := list.Map(append(slices.Clone(c.ExcludedTimelines), finding.Successor.Timeline), etcd.ClusterID.String)
+		if c.ExcludesByAnnotation {
+			return []advice.Advice{restore, advice.ExcludeSuccessorByAnnotation.With("timelines", strings.Join(excluded, ","))}
+		}
 		return []advice.Advice{restore, advice.ExcludeSuccessor.With("exclude", list.Join(excluded))}
 	case len(findHolders(c, finding)) > 0:
 		hasComeBack := finding.Witness != memberapi.WitnessMember // More volumes may follow, and then the cluster keeps its ID.

@@ -38,8 +38,9 @@ func (s *Story) storeKeywords() keywords {
 	st := &s.store
 	newest := func() *memberapi.Successor { return &st.successors[len(st.successors)-1] }
 	return keywords{
-		"none":     func() { s.desired.HasStore = false },
-		"revision": &st.revision, // the highest revision that it has of the timeline in question
+		"annotates": &s.desired.ExcludesByAnnotation, // the spec has no field for an exclusion
+		"none":      func() { s.desired.HasStore = false },
+		"revision":  &st.revision, // the highest revision that it has of the timeline in question
 		"successor": withParsed(func(id etcd.ClusterID) { // adds a successor, which is newer than the earlier ones
 			st.successors = append(st.successors, memberapi.Successor{Timeline: id, Cluster: "prod/demo"})
 		}),

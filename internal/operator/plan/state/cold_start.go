@@ -48,7 +48,9 @@ func (o *Observation) IsServing() bool {
 }
 
 // hasAppliedTermOf reports whether a running member has applied an entry of the leader's term, and so has the leader's history.
-func (m Member) hasAppliedTermOf(leader Member) bool { return m.Agent.Etcd.Term >= leader.Agent.Etcd.Term }
+func (m Member) hasAppliedTermOf(leader Member) bool {
+	return m.Agent.Etcd.Term >= leader.Agent.Etcd.Term
+}
 
 // IsCold reports whether the members have a quorum, and wait for the check before any of them serves.
 func (o *Observation) IsCold() bool {

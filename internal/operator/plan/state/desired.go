@@ -18,8 +18,10 @@ type Desired struct {
 	FromBackup bool
 	// HasStore is true if the cluster's backups go to a store, from which another cluster may have recovered it.
 	HasStore bool
-	// ExcludedTimelines are the timelines in spec.bootstrap.restore.exclude.
+	// ExcludedTimelines are the timelines in spec.bootstrap.restore.exclude, and in the annotation for a spec without that field.
 	ExcludedTimelines []etcd.ClusterID
+	// ExcludesByAnnotation is true for such a spec.
+	ExcludesByAnnotation bool
 	// KeepRevisions is true if the backup is restored with its exact revisions and history, so that a drill can
 	// compare them. Clients that watched the original cluster must never be sent to such a cluster.
 	KeepRevisions bool
