@@ -10,17 +10,18 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
 )
 
 // TestRevertedVolume reverts a follower's volume while the third member lags and the leader is away. It verifies that
-// the cluster reports the lost writes, keeps the volume that has them, and is repaired by the advised restore.
+// the two serve no client, and that the advised recovery keeps the writes that only the leader has.
 func TestRevertedVolume(t *testing.T) {
 	t.Parallel()
-	ns := newNamespace(t)
-	ns.create(newBackupPVC(), newPVCStore())
-	c := ns.createReadyCluster("demo", 3)
+	c := newNamespace(t).createReadyCluster("demo", 3)
 	c.moveLeader("demo-0")
 	volumes, olderCopy := c.volumeNames(), filepath.Join(t.TempDir(), "copy")
 	startReverted := c.stopMember(1)
@@ -29,7 +30,7 @@ func TestRevertedVolume(t *testing.T) {
 	c.waitForPod("demo-1", "is ready", checkPodReady)
 
 	startLagging := c.stopMember(2)
-	c.writeKeysWith(c.dial("demo-1"), "lost", 100)
+	keys := c.writeKeysWith(c.dial("demo-1"), "acknowledged", 100)
 	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Paused = true }) // The operator's response proves that it has polled since the writes.
 	c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, "Paused")
 	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Paused = false })
@@ -39,16 +40,13 @@ func TestRevertedVolume(t *testing.T) {
 	must(t, exec.Command("cp", "-a", olderCopy+"/.", c.volumeDir(1)).Run())
 	startReverted()
 	startLagging()
-	c.waitForStalled("WentBackInTime", "does not replace demo-0,")
-
-	keys := c.writeKeysWith(c.dial("demo-2"), "after", 160) // These pass the lost revisions.
-	resumeLeader()
-	c.createBackup("now", pvcStore).waitForComplete()
-	c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, "WentBackInTime")
+	c.waitForStalled(string(reason.WentBackInTime), "No client is served")
 	if current := c.volumeNames(); !maps.Equal(current, volumes) {
 		promise.Broken(t, "the volumes were %v and are %v", volumes, current)
 	}
-	c.createRestore("now", "fork").waitForComplete()
-	c.waitForReady()
+
+	resumeLeader()
+	c.waitForStalled(string(reason.WentBackInTime), "demo-0 has")
+	c.followColdStartAdvice(cure.Follow(t, advice.KeepMostCompleteLog))
 	keys.verify()
 }

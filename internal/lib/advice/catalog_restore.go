@@ -27,7 +27,7 @@ var (
 	SaveLostWrites = define("SaveLostWrites", "First save the database of {pods...}, from its client URL",
 		plugin("etcdctl {cluster} -- snapshot save lost-writes.db --endpoints={clientURL}"))
 	StartNewTimeline = define("StartNewTimeline", "So that clients notice, start a new timeline. Make a backup, and restore it or an earlier one in place",
-		plugin("restore {cluster} --backup {backup}"), deletes("the writes that this backup lacks"), see("docs/restore.md#after-a-volume-was-reverted"))
+		plugin("restore {cluster} --backup {backup}"), deletes("the writes that this backup lacks"), see("docs/cold-start.md#if-older-data-was-served"))
 
 	StartUnreadMember = define("StartUnreadMember", "To let a pod read that PVC, set {fields}", patchCluster(`spec.replicas={replicas}`))
 	LabelPVCs         = define("LabelPVCs", "Delete those whose data is not needed. To start on the latest of the others, label them",
