@@ -105,6 +105,7 @@ func run(ctx context.Context, sess *session.Session, o options) error {
 	if l.Catalog, err = jobs.List(ctx, inv.Settings(source, store), l.dirs, selection, o.timeout); err != nil {
 		return err
 	}
+	l.Recovery.Problem = describeProblemFor(c, l.Recovery)
 	if findsNothing := l.Recovery.Backup == "" && l.Recovery.Problem == ""; findsNothing && inv.BootstrapReads(source, store) {
 		if l.withoutBackup, err = predictWithoutBackup(ctx, jobs, inv.Settings(source, store), c, o.timeout); err != nil {
 			return err
