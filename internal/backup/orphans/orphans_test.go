@@ -57,7 +57,8 @@ func TestOutageIsNoAnswer(t *testing.T) {
 
 func TestDescribeIsBounded(t *testing.T) {
 	found, err := Find(t.Context(), nil, answers{}, inNamespaces("a", "b", "c", "d", "e", "f", "g"))
-	if text := found.Describe(); err != nil || !strings.HasPrefix(text, "g/demo") || !strings.HasSuffix(text, "c/demo (last backup 2026-01-02T02:00:00Z) and 2 more") {
+	text := found.Describe()
+	if err != nil || !strings.HasPrefix(text, "g/demo") || !strings.HasSuffix(text, "c/demo (last backup 2026-01-02T02:00:00Z) and 2 more") {
 		t.Errorf("the text is %q: %v", text, err)
 	}
 }
