@@ -44,6 +44,7 @@ func TestStartEmptyAsks(t *testing.T) {
 	tenant.assertStartsEmptyBeside(first)
 
 	deleteNamespace(t, first.namespace.name)
+	first.runKubectl("wait", "--for=delete", "etcdcluster/"+first.name, "--timeout=3m") // Kubernetes empties a namespace only after some seconds.
 	stranger := first.server.addSite()
 	stranger.apply(backupStore, etcdCluster)
 	fleet.apply(backupStore, clusterManifest("storeName: main, bootstrap: {ifNoBackup: StartEmptyWithoutAsking, restore: {}}"))
