@@ -30,7 +30,7 @@ import (
 func TestVolumesFromSnapshots(t *testing.T) {
 	t.Parallel()
 	t.Run("without a store", testSnapshotsWithoutStore)
-	t.Run("store is ahead, restore", func(t *testing.T) {
+	t.Run("restore from the store", func(t *testing.T) {
 		t.Parallel()
 		s, lost := restoreSnapshotsBehindStore(t)
 		s.followColdStartAdvice(cure.Follow(t, advice.RestoreNewest))
@@ -38,7 +38,7 @@ func TestVolumesFromSnapshots(t *testing.T) {
 		lost.keys.verify()
 		s.assertNewTimeline(lost)
 	})
-	t.Run("store is ahead, accept", func(t *testing.T) {
+	t.Run("accept older volumes", func(t *testing.T) {
 		t.Parallel()
 		s, lost := restoreSnapshotsBehindStore(t)
 		s.followColdStartAdvice(cure.Follow(t, advice.AcceptVolumes))
@@ -119,22 +119,28 @@ func testOneVolumeFromSnapshot(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	c := newNamespace(t).createReadyCluster("demo", 3)
-	c.waitForPVCsMarked(c.waitForReady())
-	before, pvc := c.identities(), c.pvcs()[c.pvcName(1)]
-
-	start := c.stopMember(1)
+	before, pvc := c.waitForReady(), c.pvcs()[c.pvcName(1)]
+	resume := c.freezeMember("demo-1")
 	must(t, exec.Command("cp", "-a", c.volumeDir(1), filepath.Join(dir, "copy")).Run())
-	keys := c.writeKeysWith(c.dial("demo-0"), "later", 20)
-	c.update(withPaused(true)) // The operator would replace the member as soon as its PVC is gone.
-	c.waitForPaused()
+	resume()
+	keys := c.writeKeys("later", 20)
+
+	c.update(withHibernated(true))
+	c.waitForHibernated()
 	c.remove(&pvc)
 	c.waitForDeletion(&pvc)
 	c.createLocalPVC(filepath.Join(dir, "copy"), pvc)
-	start()
-	c.update(withPaused(false))
+	c.update(withHibernated(false))
 
-	c.waitForReplacement(1, before)
-	c.assertUnchangedExcept(1, before)
+	after := c.waitFor("has replaced demo-1", func(o *v1alpha1.EtcdCluster) error {
+		if id := memberIDs(o)["demo-1"]; id == "" || id == memberIDs(before)["demo-1"] {
+			return fmt.Errorf("its ID is %q", id)
+		}
+		return checkReady(o)
+	})
+	if after.Status.ClusterID != before.Status.ClusterID {
+		promise.Broken(t, "the cluster ID has changed from %s to %s", before.Status.ClusterID, after.Status.ClusterID)
+	}
 	keys.verify()
 }
 

@@ -112,7 +112,7 @@ func (c *cluster) forceDeletePods(names ...string) {
 }
 
 // freezeMember sends SIGSTOP to a member's process, which simulates a paused machine. All nodes run on this machine,
-// so the process can be found by the pod UID in its cgroup.
+// so the process can be found by the pod UID: in its cgroup, or on the embedded Kubernetes in its arguments.
 func (c *cluster) freezeMember(name string) (resume func()) {
 	c.t.Helper()
 	uid := string(c.pods()[name].UID)
@@ -123,7 +123,8 @@ func (c *cluster) freezeMember(name string) (resume func()) {
 	for _, file := range cgroupFiles {
 		cgroup, _ := os.ReadFile(file) // the process may have exited
 		command, _ := os.ReadFile(filepath.Join(filepath.Dir(file), "comm"))
-		if !strings.Contains(string(cgroup), uid) || strings.TrimSpace(string(command)) != "member" {
+		arguments, _ := os.ReadFile(filepath.Join(filepath.Dir(file), "cmdline"))
+		if !strings.Contains(string(cgroup)+string(arguments), uid) || !strings.HasPrefix(string(command), "member") {
 			continue
 		}
 		pid, err := strconv.Atoi(filepath.Base(filepath.Dir(file)))

@@ -46,7 +46,7 @@ func TestRevertedVolume(t *testing.T) {
 	}
 
 	resumeLeader()
-	c.waitForStalled(string(reason.WentBackInTime), "demo-0 has")
+	c.waitForStalled(string(reason.WentBackInTime), "is only on demo-0")
 	c.followColdStartAdvice(cure.Follow(t, advice.KeepMostCompleteLog))
 	keys.verify()
 }
