@@ -3,6 +3,7 @@
 package controllers
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -211,4 +212,14 @@ func TestRestoreActionPreconditions(t *testing.T) {
 	if epoch := f.getPVC(1).Annotations[v1alpha1.AnnotationSuperseded]; epoch != "" {
 		t.Errorf("after the rollback a PVC is still superseded by epoch %s", epoch)
 	}
+	if rolledBack := getCluster(t, f.cluster).Status.Record.RolledBack; !slices.Equal(rolledBack, []string{"u1"}) {
+		t.Errorf("the rollbacks are recorded as %v, so the marks on the volumes are not lifted", rolledBack)
+	}
+
+	// No volume is marked after the rollback, and a formed cluster does not return to older volumes.
+	f.wantRejected(action.RecordSupersession{}, "no restore supersedes")
+	recovery := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "older"}}
+	recovery.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreSourceSurvivor, ReplacesClusterID: clusterID.String()}
+	create(t, recovery)
+	f.wantRejected(action.BeginRestore{Name: "older", UID: string(recovery.UID), Epoch: 2, ReturnTo: 1}, "has formed on its latest volumes")
 }
