@@ -90,13 +90,12 @@ func TestSupersededVolumeNeverServes(t *testing.T) {
 		c.continueWithOldData(cure.Follow(t, advice.ReturnToOldVolumes).Reached(readMessage(stalled, v1alpha1.ConditionStalled)))
 	})
 
-	t.Run("the annotations are lost too", func(t *testing.T) {
+	t.Run("the new volume is empty and the annotations are lost", func(t *testing.T) {
 		t.Parallel()
 		c := newRestoredCluster(newNamespace(t), 1)
+		newVolume := c.volumeDir(0)
 		c.delete()
-		c.deleteNewPVCs()
-		c.createCluster("demo", 1).waitForStalled(string(reason.VolumesSuperseded)) // It creates an empty PVC for the later epoch.
-		c.delete()
+		runCommand(t, "find", newVolume, "-mindepth", "1", "-delete")
 		for name := range c.pvcAnnotations() {
 			updateObject(c.namespace, name, &corev1.PersistentVolumeClaim{}, func(pvc *corev1.PersistentVolumeClaim) {
 				maps.DeleteFunc(pvc.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, v1alpha1.GroupName) })
@@ -187,6 +186,7 @@ func (c *restoredCluster) assertHeld() {
 		eventually(c.t, longTimeout, name+" holds its volume", func(ctx context.Context) error {
 			if pod, exists := c.pods()[name]; exists && checkPodReady(&pod) == nil {
 				promise.Broken(c.t, "%s serves the volume from before the restore", name)
+				c.t.FailNow()
 			}
 			log, err := c.podLog(ctx, name)
 			if err == nil && !strings.Contains(log, string(memberapi.StateHeld)) {
