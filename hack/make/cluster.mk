@@ -149,6 +149,10 @@ test-applications: ## Run Traefik, SeaweedFS, Patroni and other clients while th
 test-move: ## Move a cluster between two embedded Kubernetes that share a store, and lose each side
 	@$(MAKE) test-embedded RUN=TestMoveBetweenKubernetes
 
+.PHONY: test-second-site
+test-second-site: ## Follow docs/second-site.md on two embedded Kubernetes: a switchover, the way back, a failover, and the old site's return
+	@$(MAKE) test-embedded RUN=TestSecondSite
+
 .PHONY: test-robustness
 test-robustness: ## Run etcd's robustness suite while the operator changes the cluster, on an embedded Kubernetes
 	@$(MAKE) test-embedded RUN=TestRobustness

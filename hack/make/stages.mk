@@ -9,7 +9,7 @@ stages_test-ci := lint test-slow test-api-short test-crds-oldest test-simulator-
 
 # The stages on the left of the | mostly wait for Kubernetes.
 stages_test-all := lint test-simulator test-race test-unit test-fleet test-page test-demo test-embedded test-embedded-nodes \
-	test-robustness test-move test-applications test-power-cuts \
+	test-robustness test-move test-second-site test-applications test-power-cuts \
 	"test-docs e2e-serial | test-api test-api-oldest test-manifests test-stores test-kubernetes-storage test-lines test-release" e2e-parallel
 
 # These stages have run only on Debian with cgroup v1, and depend on both: they start kubelets, or Debian's Patroni. On GitHub's Ubuntu,

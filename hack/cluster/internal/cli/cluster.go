@@ -65,6 +65,21 @@ func newDownCommand(o *options) *cobra.Command {
 	}
 }
 
+func newKillCommand(o *options) *cobra.Command {
+	return &cobra.Command{
+		Use:   "kill",
+		Short: "Kill all processes of an embedded cluster and keep its data; up starts it again",
+		Args:  cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			l, err := o.layout()
+			if err != nil {
+				return err
+			}
+			return cluster.Kill(cmd.Context(), l)
+		},
+	}
+}
+
 func newStatusCommand(o *options) *cobra.Command {
 	return &cobra.Command{
 		Use:   "status",

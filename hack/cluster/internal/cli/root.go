@@ -46,7 +46,7 @@ func newRootCommand() *cobra.Command {
 	}
 	root.PersistentFlags().StringVar(&o.stateDir, "state", ".cluster", "the folder that holds the cluster; its bin/ has the binaries")
 	root.AddCommand(
-		newUpCommand(o), newDownCommand(o), newStatusCommand(o), newLoadCommand(o), newImageCommand(), newTuneCommand(o),
+		newUpCommand(o), newDownCommand(o), newKillCommand(o), newStatusCommand(o), newLoadCommand(o), newImageCommand(), newTuneCommand(o),
 		newStopNodeCommand(o), newStartNodeCommand(o), newCutCommand(o), newHealCommand(o), newRemoveNodeCommand(o),
 		newForwardCommand(), newProvisionCommand(), newEmbeddedNodesCommand(o),
 	)

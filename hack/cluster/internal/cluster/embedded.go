@@ -152,6 +152,29 @@ func printEmbeddedStatus(ctx context.Context, l state.Layout, c *state.Cluster, 
 	return err
 }
 
+// Kill ends all processes of an embedded cluster without warning, and keeps its data. The pods die with the nodes.
+func Kill(ctx context.Context, l state.Layout) error {
+	if hasKubelets(l) {
+		return errors.New("this command needs embedded nodes; for nodes with kubelets, use stop-node")
+	}
+	unlock, err := l.Lock(ctx)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+
+	return killEmbeddedDaemons(ctx, daemon.Set{Dir: l.DaemonsDir()})
+}
+
+func killEmbeddedDaemons(ctx context.Context, daemons daemon.Set) error {
+	for _, name := range slices.Backward(embeddedDaemons) {
+		if err := daemons.Stop(ctx, name, 0); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // downEmbedded stops an embedded cluster and deletes its data.
 func downEmbedded(ctx context.Context, l state.Layout, progress *progressLogger) error {
 	unlock, err := l.Lock(ctx)
@@ -165,10 +188,8 @@ func downEmbedded(ctx context.Context, l state.Layout, progress *progressLogger)
 	if err := daemons.Stop(ctx, embedded.Daemon, 10*time.Second); err != nil {
 		return err
 	}
-	for _, name := range slices.Backward(embeddedDaemons) {
-		if err := daemons.Stop(ctx, name, 0); err != nil {
-			return err
-		}
+	if err := killEmbeddedDaemons(ctx, daemons); err != nil {
+		return err
 	}
 	if err := removeState(l); err != nil {
 		return err
