@@ -2,7 +2,8 @@ package advice
 
 // A cold start has found that the volumes may not have the newest data.
 var (
-	RestoreNewest = define("RestoreNewest", "To make this cluster current, restore the newest state from its store",
+	RestoreNewest = define("RestoreNewest",
+		"To make this cluster current, first hibernate any other site that serves it. Then restore the newest state from its store",
 		plugin("restore {cluster}"), deletes("the writes that only these volumes have, once the old PVCs expire"), see("docs/cold-start.md#choose"))
 	AcceptVolumes = define("AcceptVolumes", "To continue with these volumes, start a new timeline on them",
 		plugin("restore {cluster} --survivor"), deletes("the writes that no member has"), see("docs/cold-start.md#choose"))

@@ -40,6 +40,10 @@ func BackupDryRun(c *state.Cluster, request *state.RestoreRequest) decision.Rest
 // describeLoss says how many revisions a restore would discard. Revisions jump at a fork, so they are only subtracted
 // within one timeline.
 func describeLoss(c *state.Cluster, request *state.RestoreRequest) string {
+	if loss := describeLossToSuccessor(c, request); loss != "" {
+		return loss
+	}
+
 	lost := "Writes since the backup would be lost"
 	if point := request.Reached; point != nil && point.FromArchive {
 		lost = fmt.Sprintf("Writes after revision %d would be lost", point.Revision)
@@ -75,6 +79,25 @@ func describeLoss(c *state.Cluster, request *state.RestoreRequest) string {
 		amount = "at least " + amount
 	}
 	return fmt.Sprintf("%s: %s so far (the members are at revision %d).", lost, amount, revision)
+}
+
+// describeLossToSuccessor counts the loss of a superseded cluster that takes the data of its successor, as on the way back from
+// a second site. It returns "" for any other restore.
+func describeLossToSuccessor(c *state.Cluster, request *state.RestoreRequest) string {
+	finding := c.Finding()
+	if finding == nil || finding.HasServed() || finding.Successor.Timeline != request.BackupTimeline {
+		return ""
+	}
+
+	switch fork := finding.Successor.ForkRevision; {
+	case fork == 0 || finding.Revision == 0:
+		return ""
+	case fork >= finding.Revision:
+		return fmt.Sprintf("No write of this cluster would be lost: timeline %s continues its last revision.", request.BackupTimeline)
+	default:
+		return fmt.Sprintf("The writes of revisions %d to %d would be lost: timeline %s continues this cluster from revision %d.",
+			fork+1, finding.Revision, request.BackupTimeline, fork)
+	}
 }
 
 // highestRevision returns the highest revision that an agent reports, or zero.

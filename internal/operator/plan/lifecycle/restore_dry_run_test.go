@@ -44,6 +44,28 @@ func TestDescribeLoss(t *testing.T) {
 	}
 }
 
+// TestDescribeLossToSuccessor verifies that a site which takes over again is told which of its writes the other site lacks.
+func TestDescribeLossToSuccessor(t *testing.T) {
+	for _, c := range []struct {
+		want    string
+		finding memberapi.Finding
+	}{
+		{"No write of this cluster", memberapi.Finding{Revision: 120, Successor: memberapi.Successor{Timeline: 4, ForkRevision: 120}}},
+		{"revisions 111 to 120", memberapi.Finding{Revision: 120, Successor: memberapi.Successor{Timeline: 4, ForkRevision: 110}}},
+		{"cannot be counted", memberapi.Finding{Revision: 120, Successor: memberapi.Successor{Timeline: 4, ForkRevision: 120}, Late: true}},
+		{"cannot be counted", memberapi.Finding{Revision: 120, Successor: memberapi.Successor{Timeline: 5, ForkRevision: 120}}},
+		{"cannot be counted", memberapi.Finding{Revision: 120, Successor: memberapi.Successor{Timeline: 4}}},
+	} {
+		o := observeThirdTimeline()
+		c.finding.Kind = memberapi.FindingSuperseded
+		o.Members[0].Agent.Volume.Provenance = &memberapi.Provenance{Finding: &c.finding}
+
+		if got := describeLoss(state.NewCluster(state.Desired{}, o), &state.RestoreRequest{BackupTimeline: 4}); !strings.Contains(got, c.want) {
+			t.Errorf("with %+v: got %q, want %q", c.finding, got, c.want)
+		}
+	}
+}
+
 // TestVerificationAdvice verifies that the advice names no Job and no EtcdRestore that the plugin deletes.
 func TestVerificationAdvice(t *testing.T) {
 	for _, verification := range []state.Verification{{State: state.JobFailed}, {State: state.JobRunning, PodProblem: "no node fits"}} {

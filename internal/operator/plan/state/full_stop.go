@@ -66,6 +66,8 @@ func (c *Cluster) JudgeLastWrite() LastWrite {
 	switch {
 	case len(unconfirmed) > 0:
 		w.Doubt, patienceSeconds = "no quorum has confirmed the last revision", maxFaultWaitSeconds
+	case c.IsArchiveExpected() && c.Finding() != nil:
+		w.Doubt = "the archive is paused, because the cluster may not have the newest data"
 	case c.IsArchiveExpected():
 		w.Doubt, patienceSeconds = c.findArchiveDoubt(archive, w.Revision, stopped)
 	}
@@ -74,7 +76,7 @@ func (c *Cluster) JudgeLastWrite() LastWrite {
 	case len(unstopped) > 0:
 		w.Doubt = describeUnstopped(unstopped)
 		patienceSeconds = min(patienceSeconds, maxFaultWaitSeconds) // The revision may keep rising.
-	case len(stopped) == 0:
+	case len(stopped) == 0 && c.Finding() == nil:
 		w.Doubt = "no member runs, so the last revision is not known"
 	}
 

@@ -56,7 +56,7 @@ func printLastRevision(sess *session.Session, c *v1alpha1.EtcdCluster) {
 	case h.Archive == v1alpha1.ArchiveComplete:
 		sess.PrintLinef(sess.Out, "%s is hibernated at revision %d. The store has every write.", c.Name, h.Revision)
 	case h.Archive == v1alpha1.ArchiveIncomplete:
-		sess.PrintLinef(sess.ErrOut, "Warning: %s Only the volumes of %s are sure to have all writes.", h.Message, c.Name)
+		sess.PrintLinef(sess.ErrOut, "Warning: %s The volumes of %s keep all of its writes.", h.Message, c.Name)
 	case h.Revision > 0:
 		sess.PrintLinef(sess.Out, "%s is hibernated at revision %d. No archive has stored its last writes.", c.Name, h.Revision)
 	}
