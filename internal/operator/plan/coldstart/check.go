@@ -121,7 +121,8 @@ func writeFinding(members []state.Member, finding *memberapi.Finding, reasonCode
 // once the store has answered. While the store is silent, the agents open their gates by themselves after a wait.
 func AdmitClients(c *state.Cluster) *decision.Decision {
 	finding := c.Finding()
-	hasPassed := c.HasCheckedQuorum() && !finding.Holds() && (!c.AwaitsStore() || c.IsPlannedRestart())
+	isFit := !finding.Holds() && !c.JudgeData().Holds() // During a restore, RecordFinding does not write what it finds.
+	hasPassed := c.HasCheckedQuorum() && isFit && (!c.AwaitsStore() || c.IsPlannedRestart())
 	if !hasPassed && !c.IsServing() {
 		return nil
 	}

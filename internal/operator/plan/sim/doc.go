@@ -16,5 +16,9 @@
 // an in-place restore (restore_in_place.go), with the faults that matter there. The first two scopes omit the
 // planner's other changes to a formed cluster. A move (move.go) is a bootstrap with a source that still runs.
 //
+// In the scope of cold starts, volumes go back to a snapshot, as copies or in place (restored_volumes.go). The agents then
+// have their gate (cold_start.go), and logs count their writes (revisions.go). cold_start_invariants.go says that no revision
+// is served twice, and under which assumptions.
+//
 // The planner's stories, ../testdata/*.txt, run on the same model. See Story, and Story.ApplyLine for their syntax.
 package sim

@@ -141,4 +141,8 @@ var storyMutants = []mutant{
 	{"deletes-a-granted-volume", "membership/displaced_by_empty_volume.go",
 		`grantedID == m.Agent.Volume.ID`, `grantedID == m.Agent.Volume.ID && !planted("deletes-a-granted-volume")`,
 		"displacement", "DeleteEmptyClaim"},
+	{"admits-beside-a-silent-voter", "state/cold_start.go",
+		`return isCold && etcd.HasQuorum(len(originals), voters)`,
+		`return isCold && (etcd.HasQuorum(len(originals), voters) || planted("admits-beside-a-silent-voter"))`,
+		"cold_start", "AdmitClients demo-0"},
 }

@@ -55,6 +55,7 @@ func (s *State) randomTransition(random *rand.Rand) (Transition, bool) {
 	s.addProgress(&progress)
 	s.addOptionalEvents(&optional)
 	s.addRestoreEvents(&faults)
+	s.addColdStartChanges(&faults) // Writes must also come between the faults.
 	s.addFaults(&faults)
 	s.addSpecChanges(&changes)
 	candidates := progress

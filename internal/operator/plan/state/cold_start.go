@@ -69,7 +69,7 @@ func (o *Observation) ColdLeader() (Member, bool) {
 func (c *Cluster) HasCheckedQuorum() bool {
 	_, isCold := c.ColdLeader()
 	replicas, voters := c.voterReplicas()
-	originals := list.Filter(replicas, func(m Member) bool { return c.HasClusterData(m) && m.Revision() > 0 && !m.IsCopy() })
+	originals := list.Filter(replicas, func(m Member) bool { return c.HasClusterData(m) && m.Revision() > 0 && !m.mayLackWrites() })
 	return isCold && etcd.HasQuorum(len(originals), voters)
 }
 
@@ -139,11 +139,17 @@ func (c *Cluster) voterReplicas() (replicas []Member, voters int) {
 	return list.Filter(c.Members, func(m Member) bool { _, isVoter := listed.ByPeerURL(m.PeerURL); return isVoter }), len(peers)
 }
 
+// mayLackWrites reports whether the member may have forgotten writes that it has acknowledged, so that its vote must not count.
+func (m Member) mayLackWrites() bool {
+	finding := m.Provenance().Finding
+	return m.IsCopy() || finding != nil && finding.Alone && finding.Kind == memberapi.FindingBehind
+}
+
 // CopiesPrevail reports whether so many voters run on copies that the others can never be a quorum. A voter that does not
 // answer may still have its original volume.
 func (c *Cluster) CopiesPrevail() bool {
 	replicas, voters := c.voterReplicas()
-	withoutOriginal := list.Filter(replicas, func(m Member) bool { return m.IsCopy() || c.HasNoUsableData(m) })
+	withoutOriginal := list.Filter(replicas, func(m Member) bool { return m.mayLackWrites() || c.HasNoUsableData(m) })
 	return slices.ContainsFunc(replicas, Member.IsCopy) && !etcd.HasQuorum(voters-len(withoutOriginal), voters)
 }
 

@@ -73,9 +73,20 @@ func (c *Cluster) JudgeData() *memberapi.Finding {
 	if !recorded.Holds() {
 		return recorded
 	}
+	return c.judgeHeldCluster(recorded)
+}
+
+// judgeHeldCluster looks for a graver finding than the recorded one. The store may answer only now, and the member with the
+// most complete log may have lost its volume.
+func (c *Cluster) judgeHeldCluster(recorded *memberapi.Finding) *memberapi.Finding {
+	revision := c.HighestRevision()
+	isUndetermined := func(m Member) bool { verdict, _ := c.DataVerdict(m); return verdict == VerdictUnknown }
+	if slices.ContainsFunc(c.Members, isUndetermined) {
+		revision = max(revision, recorded.Revision)
+	}
 
 	// Of equal findings the store's counts, because a restore can use that witness.
-	judged := *gravest(c.compareWithStore(recorded.Revision), recorded)
+	judged := *gravest(c.compareWithStore(revision), recorded, findBehind(revision, c.highestSeenRevision(), memberapi.WitnessOperator))
 	judged.WasLate = recorded.WasLate
 	return &judged
 }
