@@ -148,7 +148,8 @@ func AdmitClients(c *state.Cluster) *decision.Decision {
 	case !isChecked:
 		cause = "Quorate itself has restarted %s. Admitting clients without waiting for the store."
 	}
-	return decision.Act(action.AdmitClients{Members: state.MemberNames(members), Requests: requests}, reason.CheckingColdStart, fmt.Sprintf(cause, joinNames(members)))
+	admit := action.AdmitClients{Members: state.MemberNames(members), Requests: requests}
+	return decision.Act(admit, reason.CheckingColdStart, fmt.Sprintf(cause, joinNames(members)))
 }
 
 // RecordIdentity writes onto each volume which PersistentVolume it is, so that a copy can be told from it later. It also tells

@@ -213,7 +213,8 @@ func describeMissingWrites(c *state.Cluster, finding *memberapi.Finding) string 
 	if finding.Witness == memberapi.WitnessStore {
 		witness = "its store has"
 	}
-	text := fmt.Sprintf("The cluster went back in time: its volumes had revision %d at the start, and %s revision %d. %s They lack the writes of revisions %d to %d.",
+	text := fmt.Sprintf("The cluster went back in time: its volumes had revision %d at the start, and %s revision %d. %s "+
+		"They lack the writes of revisions %d to %d.",
 		finding.Revision, witness, finding.NewestRevision, cause, finding.Revision+1, finding.NewestRevision)
 
 	switch answer := c.StoreCheck.Answer; {

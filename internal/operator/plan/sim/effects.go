@@ -10,7 +10,7 @@ import (
 // internal/operator/act documents, with the preconditions that act, the API server, the agents and etcd check at that
 // moment. A rejected effect ends the operation.
 func (s *State) applyEffect(o operation) operation {
-	if o.kind >= opBeginBootstrap {
+	if o.kind >= opRecordIdentity {
 		return s.applyBootstrapOrRestoreEffect(o)
 	}
 	switch o.kind {
@@ -43,8 +43,6 @@ func (s *State) applyEffect(o operation) operation {
 		s.compareKeys()
 	case opIssueCertificates, opRotateCAs:
 		s.applyRotationEffect(o)
-	case opRecordIdentity, opRecordFinding, opAdmitClients, opAskStore, opDeleteWitnessJob, opCreateRestore:
-		return s.applyColdStartEffect(o)
 	case opDeleteStalePVC:
 		return s.deleteStalePVC(o)
 	default:
@@ -64,9 +62,11 @@ func (s *State) authorizeLearner(o operation) operation {
 	return operation{}
 }
 
-// applyBootstrapOrRestoreEffect is applyEffect for the operations of a bootstrap or a restore.
+// applyBootstrapOrRestoreEffect is applyEffect for the operations of a cold start, a bootstrap or a restore.
 func (s *State) applyBootstrapOrRestoreEffect(o operation) operation {
 	switch {
+	case o.kind < opBeginBootstrap:
+		return s.applyColdStartEffect(o)
 	case o.kind <= opRecordFormed:
 		s.recordBootstrap(o)
 	case o.members != 0 && o.kind != opSupersedeVolumes:

@@ -119,14 +119,18 @@ func (s *State) addMemberProgress(out *transitions, i int) {
 	case !n.started:
 		s.addNodeTransition(out, memberPublished, i, func(n *node) { n.started = true })
 	case n.log != logCurrent || s.lagsBehind(n):
-		s.addNodeTransition(out, logReplicated, i, func(n *node) {
-			if n.learner && n.log == logFarBehind { // The learner receives the leader's database.
-				n.hasWrongKeys = s.nodes[s.leader].hasWrongKeys
-			}
-			n.data.logPosition = s.nodes[s.leader].data.logPosition
-			n.log, n.snapshotUnapplied = logCurrent, s.options.Idle && n.log == logFarBehind
-		})
+		s.addNodeTransition(out, logReplicated, i, s.catchUp)
 	}
+}
+
+// catchUp gives a member the leader's log.
+func (s *State) catchUp(n *node) {
+	leader := &s.nodes[s.leader]
+	if n.learner && n.log == logFarBehind { // The learner receives the leader's database.
+		n.hasWrongKeys = leader.hasWrongKeys
+	}
+	n.log, n.snapshotUnapplied = logCurrent, s.options.Idle && n.log == logFarBehind
+	n.data.logPosition = leader.data.logPosition
 }
 
 // addOptionalEvents adds the transitions that use no fault, but that a fair run does not have to take.

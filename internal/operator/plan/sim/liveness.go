@@ -113,8 +113,6 @@ func (s *State) checkQuiescent() string {
 	case s.options.PVCDeletions && s.hasLeader() && !s.anyNode(func(n *node) bool { return n.confirmed }):
 		violation = violationUnless(d.Outcome == decision.OutcomeBlocked && strings.Contains(d.Message.Explanation(), "are being deleted"),
 			"it never serves, and does not say why")
-	case s.scope == scopeColdStart:
-		violation = s.checkColdStartOutcome(d)
 	case s.scope != scopeFull || s.bootstrap.recordedCluster == 0:
 		violation = s.checkBootstrapOrRestoreOutcome(d)
 	default:
@@ -160,11 +158,13 @@ func (s *State) hasPodOnDeletedPVC() bool {
 	return s.anyNode(func(n *node) bool { return n.pod == podRunning && n.pvc == pvcDeleting && n.markedMember != 0 })
 }
 
-// checkBootstrapOrRestoreOutcome is checkQuiescent for a bootstrap or a restore.
+// checkBootstrapOrRestoreOutcome is checkQuiescent for a bootstrap, a restore, or restored volumes.
 func (s *State) checkBootstrapOrRestoreOutcome(d decision.Decision) string {
 	switch r, _ := s.restore.(inPlaceRestore); {
 	case s.scope == scopeSurvivor:
 		return s.checkRecoveryOutcome(d)
+	case s.scope == scopeColdStart:
+		return s.checkColdStartOutcome(d)
 	case s.scope == scopeRestore && d.Reason == reason.VolumesSuperseded: // A user must choose which data to use.
 		return violationUnless(r.reapplied && r.requestedID == 0, "nobody knows which data it shall have")
 	case s.bootstrap.recordedCluster == 0:

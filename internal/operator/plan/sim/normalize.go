@@ -20,8 +20,7 @@ func (s *State) normalize() {
 	for i := range s.nodes {
 		n := &s.nodes[i]
 		n.clearObsoleteFields()
-		runsEtcd := n.isAgentUp() && n.hasData() && !n.isStartRefused() && !n.data.provenance.holds
-		n.joined = runsEtcd && (n.joined || s.hasLeader() && n.isUp() && n.started && s.hasLeadersLog(n))
+		n.joined = s.hasJoined(n)
 		if s.scope != scopeStory {
 			s.renumber(int8(i), n)
 		}
@@ -36,6 +35,13 @@ func (s *State) normalize() {
 	s.normalizeBootstrap()
 	s.normalizeRotation()
 	s.checkTrust()
+}
+
+// hasJoined reports whether etcd has applied its leader's log since it started.
+func (s *State) hasJoined(n *node) bool {
+	runsEtcd := n.isAgentUp() && n.hasData() && !n.isStartRefused() && !n.data.provenance.holds
+	joinsNow := s.hasLeader() && n.isUp() && n.started && s.hasLeadersLog(n)
+	return runsEtcd && (n.joined || joinsNow)
 }
 
 // clearObsoleteFields resets the fields of a pod, process, PVC or member that no longer exists.
