@@ -107,7 +107,7 @@ func restoreSnapshotsBehindStore(t *testing.T) (*site, lostWrites) {
 	create()
 	s.waitForStalled(string(reason.WentBackInTime), fmt.Sprint("its store has revision ", lost.lock))
 	s.forceDeletePods(s.memberNames()...)
-	s.waitForHeldMembers()
+	s.assertNoMemberServes()
 	s.waitForStalled(string(reason.WentBackInTime), fmt.Sprint("its store has revision ", lost.lock))
 	if backups := s.listBackups("rare"); len(backups) > 0 {
 		promise.Broken(t, "the schedule has backed up the older data: %v", backups)
@@ -151,17 +151,28 @@ func (c *cluster) followColdStartAdvice(choice *cure.Cure) {
 	choice.Cured(readyCondition(c.waitForReady()).Reason)
 }
 
-// waitForHeldMembers waits until each member's agent keeps etcd from running.
-func (c *cluster) waitForHeldMembers() {
+// assertNoMemberServes waits until the agents of a quorum keep etcd from running. A member that started too late to be given the
+// finding runs etcd behind its gate, which never opens without a leader.
+func (c *cluster) assertNoMemberServes() {
 	c.t.Helper()
-	for _, name := range c.memberNames() {
-		eventually(c.t, mediumTimeout, name+" is held", func(ctx context.Context) error {
-			log, err := c.podLog(ctx, name)
-			if err == nil && !strings.Contains(log, string(memberapi.StateHeld)) {
-				return fmt.Errorf("its log is %s", log)
+	names := c.memberNames()
+	eventually(c.t, mediumTimeout, "a quorum of members is held", func(ctx context.Context) error {
+		var held []string
+		for _, name := range names {
+			if log, err := c.podLog(ctx, name); err == nil && strings.Contains(log, string(memberapi.StateHeld)) {
+				held = append(held, name)
 			}
-			return err
-		})
+		}
+		if len(held) <= len(names)/2 {
+			return fmt.Errorf("only these are: %v", held)
+		}
+		return nil
+	})
+
+	for _, name := range names {
+		if revision, err := c.readLocalRevision(callContext(c.t), name, 3*time.Second); err == nil {
+			promise.Broken(c.t, "%s has served revision %d", name, revision)
+		}
 	}
 }
 
@@ -171,18 +182,38 @@ func (c *cluster) assertFirstAnswerIsAfter(lost lostWrites) {
 	c.waitFor("has certificates", func(*v1alpha1.EtcdCluster) error {
 		return testEnv.Get(callContext(c.t), c.key(c.name+"-client-tls"), &corev1.Secret{})
 	})
-	members, attempts := []*clientv3.Client{c.dial("demo-0"), c.dial("demo-1"), c.dial("demo-2")}, 0
 
+	names, attempts := c.memberNames(), 0
 	eventually(c.t, longTimeout, "a member answers", func(ctx context.Context) error {
-		ctx, cancel := context.WithTimeout(ctx, 200*time.Millisecond)
-		defer cancel()
 		attempts++
-		got, err := members[attempts%len(members)].Get(ctx, "lock", clientv3.WithSerializable())
-		if err == nil && got.Header.Revision <= lost.lock {
-			promise.Broken(c.t, "a member has served revision %d, after the cluster had served %d", got.Header.Revision, lost.lock)
+		revision, err := c.readLocalRevision(ctx, names[attempts%len(names)], 500*time.Millisecond)
+		if err == nil && revision <= lost.lock {
+			promise.Broken(c.t, "a member has served revision %d, after the cluster had served %d", revision, lost.lock)
 		}
 		return err
 	})
+}
+
+// readLocalRevision makes a serializable read, which needs no quorum. The pod does not have to exist.
+func (c *cluster) readLocalRevision(ctx context.Context, pod string, timeout time.Duration) (int64, error) {
+	c.t.Helper()
+	address, stop, err := startPortForward(c.namespace.name, pod, clientPort)
+	if err != nil {
+		return 0, err
+	}
+	defer stop()
+
+	member, err := newClient(address, c.clientTLS())
+	must(c.t, err)
+	defer func() { _ = member.Close() }()
+
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	got, err := member.Get(ctx, "lock", clientv3.WithSerializable())
+	if err != nil {
+		return 0, err
+	}
+	return got.Header.Revision, nil
 }
 
 func (c *cluster) assertNewTimeline(lost lostWrites) {
