@@ -25,10 +25,11 @@ func TestColdStartAsksStore(t *testing.T) {
 	s.runPlugin("hibernate", s.name, "--yes")
 
 	s.update(withHibernated(false))
-	s.backUp("meanwhile")
+	meanwhile := s.createBackup("meanwhile", "main")
 	s.waitForEvent("AskStore", "Asking the store")
 	s.waitForEvent("AdmitClients", "No newer data is known")
 	keys.verify()
+	meanwhile.waitForComplete()
 
 	s.writeKeys("after", 10)
 	s.waitForSegment(s.revision())
