@@ -97,31 +97,40 @@ func (s State) describeFairRun(count int) string {
 func (s *State) checkQuiescent() string {
 	d := s.Decide(false)
 	violation := ""
-	switch r, _ := s.restore.(inPlaceRestore); {
+	switch {
 	case s.spec.paused:
 		violation = violationUnless(d.Reason == reason.Paused, "it is paused and does not say so")
 	case s.spec.hibernated:
 		violation = s.checkHibernationOutcome(d)
 	case s.outagesPersist:
 		violation = violationUnless(!s.hasUnreachableMember() || d.Outcome != decision.OutcomeSteady, "a member is not heard of, and it says that all is well")
-	case r.annotationsLost && d.Reason == reason.VolumeMismatch: // A user must choose which data to use.
-		violation = violationUnless(!s.anyNode(func(n *node) bool { return n.confirmed }), "volumes that have served are not used")
-	case s.bootstrap.recordedCluster != 0 && r.hasLaterEpochServed(), r.forgotten && r.epoch == 1 && s.isServing():
-		violation = "older data is served in the place of the latest"
-	case (r.forgotten || r.reapplied) && s.anyNode((*node).isHeldByMark): // No record can show that the restore was rolled back.
-		violation = violationUnless(d.Outcome != decision.OutcomeSteady, "volumes are superseded, and it says that all is well")
-	case s.options.PVCDeletions && s.hasLeader() && !s.anyNode(func(n *node) bool { return n.confirmed }):
-		violation = violationUnless(d.Outcome == decision.OutcomeBlocked && strings.Contains(d.Message.Explanation(), "are being deleted"),
-			"it never serves, and does not say why")
-	case s.scope != scopeFull || s.bootstrap.recordedCluster == 0:
-		violation = s.checkBootstrapOrRestoreOutcome(d)
 	default:
-		violation = s.checkFormedOutcome(d)
+		violation = s.checkRunningOutcome(d)
 	}
+
 	if violation == "" {
 		return ""
 	}
 	return violation + ": " + formatDecision(d)
+}
+
+// checkRunningOutcome is checkQuiescent for a cluster that is meant to run, after all outages have ended.
+func (s *State) checkRunningOutcome(d decision.Decision) string {
+	switch r, _ := s.restore.(inPlaceRestore); {
+	case r.annotationsLost && d.Reason == reason.VolumeMismatch: // A user must choose which data to use.
+		return violationUnless(!s.anyNode(func(n *node) bool { return n.confirmed }), "volumes that have served are not used")
+	case s.bootstrap.recordedCluster != 0 && r.hasLaterEpochServed(), r.forgotten && r.epoch == 1 && s.isServing():
+		return "older data is served in the place of the latest"
+	case (r.forgotten || r.reapplied) && s.anyNode((*node).isHeldByMark): // No record can show that the restore was rolled back.
+		return violationUnless(d.Outcome != decision.OutcomeSteady, "volumes are superseded, and it says that all is well")
+	case s.options.PVCDeletions && s.hasLeader() && !s.anyNode(func(n *node) bool { return n.confirmed }):
+		return violationUnless(d.Outcome == decision.OutcomeBlocked && strings.Contains(d.Message.Explanation(), "are being deleted"),
+			"it never serves, and does not say why")
+	case s.scope != scopeFull || s.bootstrap.recordedCluster == 0:
+		return s.checkBootstrapOrRestoreOutcome(d)
+	default:
+		return s.checkFormedOutcome(d)
+	}
 }
 
 // checkHibernationOutcome is checkQuiescent for a cluster with spec.hibernated.

@@ -42,6 +42,14 @@ func (s *State) observeRestore(o *state.Observation) {
 			o.BackupSource = &o.RestoreRequest.BackupSource
 		}
 	}
+
+	r.observeCurrentEpoch(o)
+	r.observeOtherEpochs(o)
+	s.observeMarks(&r, o)
+}
+
+// observeCurrentEpoch adds to the members what the restore has done to their volumes.
+func (r *inPlaceRestore) observeCurrentEpoch(o *state.Observation) {
 	for i := range o.Members {
 		if c := o.Members[i].PVC; c != nil {
 			c.Name = pvcNames[r.epoch][i]
@@ -52,8 +60,6 @@ func (s *State) observeRestore(o *state.Observation) {
 			a.Snapshot = &memberapi.Snapshot{SHA256: snapshotSHA256, State: memberapi.SnapshotStaged}
 		}
 	}
-	r.observeOtherEpochs(o)
-	s.observeMarks(&r, o)
 }
 
 const (

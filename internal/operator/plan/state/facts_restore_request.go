@@ -55,6 +55,14 @@ func (o *Observation) JudgeRestore(request *RestoreRequest) RestoreVerdict {
 		return RestoreUndecided
 	case named != current:
 		return RestoreOfOtherTimeline
+	default:
+		return o.judgeNeed(request)
+	}
+}
+
+// judgeNeed is JudgeRestore for an EtcdRestore that names the cluster's timeline.
+func (o *Observation) judgeNeed(request *RestoreRequest) RestoreVerdict {
+	switch {
 	case request.FromSurvivor && o.HasQuorum() && o.Finding() == nil:
 		return RestoreUnneeded
 	case request.FromSurvivor && o.wasUnneeded(request):
