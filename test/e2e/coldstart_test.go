@@ -33,7 +33,7 @@ func TestVolumesFromSnapshots(t *testing.T) {
 	t.Run("restore from the store", func(t *testing.T) {
 		t.Parallel()
 		s, lost := restoreSnapshotsBehindStore(t)
-		s.followColdStartAdvice(cure.Follow(t, advice.RestoreNewest))
+		s.followColdStartAdvice(cure.Follow(t, advice.RestoreMissingWrites))
 
 		lost.keys.verify()
 		s.assertNewTimeline(lost)

@@ -160,6 +160,9 @@ func (e *competitionError) withAdvice(running etcd.ClusterID) error {
 	for _, head := range heads {
 		choices = append(choices, describeExclude(e.backups.rivalsOf(head)...)+" selects "+head.describe())
 	}
+	if heads[0].TimelineID() != e.heads[0].TimelineID() {
+		choices = append(choices, "That gives up a timeline with at least as much data: "+e.heads[0].describe())
+	}
 	err := backupformat.CompetingTimelines.Errorf("%w. %s", e, strings.Join(choices, ". "))
 	return adviseExclude(err, e.backups.rivalsOf(heads[0]))
 }

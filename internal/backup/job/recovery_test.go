@@ -28,8 +28,15 @@ func TestCheckRecovery(t *testing.T) {
 		"an outdated copy of the keys": {func(h *history) { h.selector.SignedBy[0] = make([]byte, 32) }, "other keys than those of that time"},
 		"a copy since then":            {func(h *history) { h.save(6, forkAt(5, 0xa2, firstTimeline)) }, `exclude: ["a2"]`},
 		"a copy before":                {func(h *history) { h.save(3, forkAt(2, 0xa2, firstTimeline)) }, "timelines compete"},
-		"an excluded copy":             {func(h *history) { h.save(6, forkAt(5, 0xa2, firstTimeline)); h.selector.Exclude = []string{"a2"} }, ""},
-		"an older unsigned backup":     {func(h *history) { h.signer = backupformat.JobKey("job"); h.save(0, firstTimeline) }, ""},
+		"a copy before, with more data": {func(h *history) {
+			m := h.save(3, forkAt(2, 0xa2, firstTimeline))
+			m.Revision = m.Timeline.FirstRevision + 1_000_000
+			m.HashKV.Revision = m.Revision
+			m.Sign(h.signer)
+			h.putManifest(3, m)
+		}, "That gives up"},
+		"an excluded copy":         {func(h *history) { h.save(6, forkAt(5, 0xa2, firstTimeline)); h.selector.Exclude = []string{"a2"} }, ""},
+		"an older unsigned backup": {func(h *history) { h.signer = backupformat.JobKey("job"); h.save(0, firstTimeline) }, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newHistory(t)

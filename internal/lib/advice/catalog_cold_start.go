@@ -2,6 +2,8 @@ package advice
 
 // A cold start has found that the volumes may not have the newest data.
 var (
+	RestoreMissingWrites = define("RestoreMissingWrites", "To get the missing writes back, restore the newest state from the store",
+		plugin("restore {cluster}"), see("docs/cold-start.md#choose"))
 	RestoreNewest = define("RestoreNewest",
 		"To make this cluster current, first hibernate any other site that serves it. Then restore the newest state from its store",
 		plugin("restore {cluster}"), deletes("the writes that only these volumes have, once the old PVCs expire"), see("docs/cold-start.md#choose"))
@@ -9,9 +11,16 @@ var (
 		plugin("restore {cluster} --survivor"), deletes("the writes that the most complete volume lacks"), see("docs/cold-start.md#choose"))
 	KeepMostCompleteLog = define("KeepMostCompleteLog", "To keep all writes, start a new timeline from the member that has them",
 		plugin("restore {cluster} --survivor"), deletes("only the older volumes of the other members"), see("docs/cold-start.md#choose"))
-	ExcludeSuccessor = define("ExcludeSuccessor", excludeSuccessor, patchCluster(`spec.bootstrap.restore.exclude=[{exclude...}]`), givesUp)
+	ExcludeSuccessor = define("ExcludeSuccessor", excludeSuccessor+", and set {fields}. This cluster keeps its ID and its data",
+		patchCluster(`spec.bootstrap.restore.exclude=[{exclude...}]`), deletes(writesOfSuccessor))
+	ExcludeSuccessorByAnnotation = define("ExcludeSuccessorByAnnotation", excludeSuccessor+", and exclude it. This cluster keeps its ID and its data",
+		annotateCluster("exclude={timelines}"), deletes(writesOfSuccessor))
 
-	ExcludeSuccessorByAnnotation = define("ExcludeSuccessorByAnnotation", excludeSuccessor, annotateCluster("exclude={timelines}"), givesUp)
+	ApplyFormerSchedule = define("ApplyFormerSchedule", "Apply the EtcdBackupStore and the EtcdBackupSchedule that the cluster had",
+		see("docs/cold-start.md#restore-a-namespace-from-volume-snapshots"))
 )
 
-const excludeSuccessor = "If that timeline is not wanted, stop its cluster, and exclude it. This cluster keeps its ID and all its data"
+const (
+	excludeSuccessor  = "If that timeline is not wanted, delete its cluster with the PVCs"
+	writesOfSuccessor = "the writes that only that timeline has"
+)

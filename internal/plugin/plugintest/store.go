@@ -52,6 +52,8 @@ type Catalogs struct {
 	Entries map[string][]backupformat.CatalogEntry
 	// Result ends every Job at once if it has a reason. Otherwise its Recovery answers each selection.
 	Result backupformat.Result
+	// Select, if it is set, answers each selection in place of Result.
+	Select func(backupformat.Selection) backupformat.Recovery
 	// Snapshot answers query.PathSnapshot.
 	Snapshot http.HandlerFunc
 	// LastJob and LastSelection are what the plugin has sent last.
@@ -104,6 +106,9 @@ func (c *Catalogs) answer(w http.ResponseWriter, r *http.Request, entries []back
 		if _ = json.Unmarshal(request.Query, &c.LastSelection); r.URL.Path == query.PathSnapshot {
 			c.Snapshot(w, r)
 			return
+		}
+		if c.Select != nil {
+			answer = c.Select(c.LastSelection)
 		}
 	}
 	_ = json.NewEncoder(w).Encode(query.Response[any]{Answer: answer})

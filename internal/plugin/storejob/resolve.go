@@ -110,6 +110,21 @@ func (r *resolver) locateHistory() (*v1alpha1.EtcdBackupStore, string, error) {
 	return store, r.directories(store)[0], nil
 }
 
+// findSupersededTimeline returns the timeline of the named cluster if another has taken its place, and otherwise "". If the cluster
+// has served since, the two compete in the store. A restore of its newest state then means the other one.
+func (r *resolver) findSupersededTimeline() string {
+	c := r.inv.Cluster(r.source)
+	if c == nil || r.dir != "" || !r.Moment.IsZero() {
+		return ""
+	}
+
+	ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
+	if ready == nil || ready.Reason != string(reason.Superseded) {
+		return ""
+	}
+	return c.Status.ClusterID
+}
+
 // selectNewest lets the code of a real recovery choose. The result names that state, so that the user gets the one they confirm.
 func (r *resolver) selectNewest(ctx context.Context) (*Selected, error) {
 	if r.AllowUnprotected {
@@ -127,6 +142,11 @@ func (r *resolver) selectNewest(ctx context.Context) (*Selected, error) {
 	}
 	settings := r.inv.Settings(r.source, store)
 	catalog, err := r.jobs.List(ctx, settings, []string{dir}, selection, ListTimeout)
+	if own := r.findSupersededTimeline(); err == nil && own != "" && catalog.Recovery.Reason == backupformat.CompetingTimelines {
+		selection.Exclude = append(slices.Clone(selection.Exclude), own)
+		catalog, err = r.jobs.List(ctx, settings, []string{dir}, selection, ListTimeout)
+	}
+
 	entry := findFirst(catalog.Entries, func(e backupformat.CatalogEntry) bool { return e.Name == catalog.Recovery.Backup })
 	switch {
 	case err != nil:

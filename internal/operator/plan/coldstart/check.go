@@ -31,11 +31,13 @@ func RecordFinding(c *state.Cluster) *decision.Decision {
 	}
 
 	// A volume that has just come back gets no finding before it is compared: it may be one of a quorum with the newest data.
+	// A successor in the store has replaced every volume of the timeline.
+	isReplaced := finding.Kind == memberapi.FindingSuperseded && finding.Witness == memberapi.WitnessStore
 	outdated := list.Filter(c.MembersOfTimeline(), func(m state.Member) bool {
 		own := m.Provenance().Finding
 		isHeldBesideServing := finding.Late && own.Holds() && own.Alone
 		if own == nil {
-			return c.CanCompareData()
+			return isReplaced || c.CanCompareData()
 		}
 		return *own != *finding && !isHeldBesideServing
 	})

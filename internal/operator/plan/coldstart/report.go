@@ -29,6 +29,11 @@ func ReportHeldCluster(c *state.Cluster) *decision.Decision {
 		return d.Note(describeSilentStore(c))
 	}
 
+	if c.LacksRecordedStore() {
+		return decision.Blocked(reason.VolumesCopied, describeCopies(c), advice.ApplyFormerSchedule, advice.AcceptVolumes.Proven()).
+			Note("The cluster had a store, which may have newer data, and now no EtcdBackupSchedule names one. No client is served until that store has answered")
+	}
+
 	problem := c.StoreCheck.Problem
 	if !c.AwaitsStore() || problem == nil {
 		return decision.Wait(reason.VolumesCopied, describeCopies(c)).Note(describeDelayOfFork(c))
@@ -133,7 +138,8 @@ func reportFinding(c *state.Cluster, finding *memberapi.Finding) *decision.Decis
 	if finding.Holds() {
 		return d.Note("No client is served, and scheduled backups are paused")
 	}
-	return d.Note("The cluster was already serving when Quorate found this, so Quorate does not stop it. Scheduled backups are paused")
+	return d.Note("The cluster was already serving when Quorate found this, so Quorate does not stop it. Scheduled backups are paused. " +
+		"Before you choose, stop the clients that write, and save their new writes with a backup")
 }
 
 // isSettled is false while the next observation may end a finding, or find the member that has the missing writes.
@@ -168,6 +174,8 @@ func listChoices(c *state.Cluster, finding *memberapi.Finding) []advice.Advice {
 	case len(findHolders(c, finding)) > 0:
 		hasComeBack := finding.Witness != memberapi.WitnessMember // More volumes may follow, and then the cluster keeps its ID.
 		return []advice.Advice{advice.ReturnVolume.If(hasComeBack), advice.KeepMostCompleteLog}
+	case finding.Witness == memberapi.WitnessStore && !finding.HasServed():
+		return []advice.Advice{advice.RestoreMissingWrites.If(c.HasStore), advice.AcceptVolumes}
 	case finding.Witness == memberapi.WitnessStore:
 		return []advice.Advice{restore, advice.AcceptVolumes}
 	case finding.Kind == memberapi.FindingSuperseded:
@@ -176,6 +184,14 @@ func listChoices(c *state.Cluster, finding *memberapi.Finding) []advice.Advice {
 		storeIsAhead := c.StoreCheck.Answer == nil || c.StoreCheck.Answer.Revision > finding.Revision
 		return []advice.Advice{advice.ReturnVolume, restore.If(storeIsAhead), advice.AcceptVolumes}
 	}
+}
+
+// DescribeFinding returns whole sentences with the evidence for the cluster's finding, or "" if it has none.
+func DescribeFinding(c *state.Cluster) (evidence string) {
+	if finding := c.Finding(); finding != nil {
+		_, evidence = describeFinding(c, finding)
+	}
+	return evidence
 }
 
 // describeFinding returns the reason, and whole sentences with the evidence and with the writes that each side lacks.

@@ -98,7 +98,10 @@ func requestRecovery(c *state.Cluster, create action.CreateRestore, cause string
 		}
 		return d
 	}
-	return decision.Act(create, reason.RecoveringFromSurvivor, cause)
+
+	d := decision.Act(create, reason.RecoveringFromSurvivor, cause)
+	d.IsWarning = true // Writes may be lost, and no person has confirmed that.
+	return d
 }
 
 // continueRecovery returns the next step of a recovery that is in progress.

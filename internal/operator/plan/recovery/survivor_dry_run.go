@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/message"
+	"github.com/quorate/quorate/internal/operator/plan/coldstart"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/lifecycle"
 	"github.com/quorate/quorate/internal/operator/plan/list"
@@ -19,6 +20,11 @@ import (
 func SurvivorDryRun(c *state.Cluster, request *state.RestoreRequest) decision.RestoreStatus {
 	if preview := lifecycle.ReturnDryRun(c); preview != nil {
 		return *preview
+	}
+	if c.IsFormed() && c.HasQuorum() && c.Finding() != nil {
+		plan := message.New("etcd would be stopped on all members. The one with the most complete log would start a new timeline, " +
+			"and the others would start again on new volumes.")
+		return decision.RestoreStatus{Reason: reason.DryRun, Message: plan.Join(describeRejectedData(c))}
 	}
 	if !c.IsFormed() || c.HasQuorum() {
 		return decision.RestoreStatus{Reason: reason.DryRunBlocked, Message: message.New("It would do nothing: the cluster has a quorum, or was never formed")}
@@ -56,7 +62,15 @@ func SurvivorDryRun(c *state.Cluster, request *state.RestoreRequest) decision.Re
 			m.Name, m.Agent.Database.Revision))
 	}
 	plan = plan.Note(survey.corruptionNote(), "Writes that only other members have would be lost").Join(describeNewerArchive(c, voters))
-	return decision.RestoreStatus{Reason: reason.DryRun, Message: plan}
+	return decision.RestoreStatus{Reason: reason.DryRun, Message: plan.Join(describeRejectedData(c))}
+}
+
+// describeRejectedData says which newer data a cluster with a finding would give up. It is empty without a finding.
+func describeRejectedData(c *state.Cluster) (note message.Message) {
+	if evidence := coldstart.DescribeFinding(c); evidence != "" {
+		return note.Note(evidence, "The new timeline would lack all writes that no member has, and a later recovery would not take them either")
+	}
+	return note
 }
 
 // describeNewerArchive says that the archive goes further than every candidate, or is empty. A candidate's log may have entries

@@ -243,5 +243,11 @@ func (c *Cluster) IsPlannedRestart() bool {
 // ForksCopies reports whether the members are held only because they run on copies, and no witness has newer data.
 func (c *Cluster) ForksCopies() bool {
 	finding := c.Finding()
-	return finding.Holds() && finding.Kind == memberapi.FindingCopied && !c.AwaitsStore()
+	return finding.Holds() && finding.Kind == memberapi.FindingCopied && !c.AwaitsStore() && !c.LacksRecordedStore()
+}
+
+// LacksRecordedStore reports whether the volumes record that the cluster has a store, and no object names one. The restore of a
+// namespace may create the schedule after the cluster.
+func (c *Cluster) LacksRecordedStore() bool {
+	return !c.HasStore && slices.ContainsFunc(c.MembersOfTimeline(), func(m Member) bool { return m.Provenance().HasStore })
 }

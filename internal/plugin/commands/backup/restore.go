@@ -82,7 +82,7 @@ quorum is permanently lost.`,
 	options.request.AddFlags(cmd, sess)
 	options.request.Moment.AddFlags(cmd)
 	flags.StringVar(&options.into, "into", "", "restore into a new cluster with this name and the same spec")
-	flags.BoolVar(&options.survivor, "survivor", false, "restore from the most up-to-date member; only when quorum is lost")
+	flags.BoolVar(&options.survivor, "survivor", false, "restore from the most up-to-date member; when quorum is lost, or when the status offers it")
 	flags.StringSliceVar(&options.lostMembers, "lost-member", nil, "with --survivor: ID of a member that will never run again, anywhere")
 	confirmation.AddFlags(flags)
 	w.AddFlags(flags)
@@ -154,7 +154,8 @@ func (o *restoreOptions) resolve(ctx context.Context, sess *session.Session, c *
 		if err != nil {
 			return err
 		}
-		if inv.ArchiveStore(c.Name) == "" {
+		isAdvised := c.Status.Record.DataCheck == v1alpha1.DataCheckFailed // The status offers the newest state of any own store.
+		if inv.ArchiveStore(c.Name) == "" && !isAdvised {
 			if o.request.Store = c.Spec.StoreName; o.request.Store == "" {
 				return missingBackupFlagError(ctx, sess, c)
 			}

@@ -2,10 +2,14 @@ package backup
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
@@ -48,6 +52,37 @@ func TestRestoreMoment(t *testing.T) {
 		}
 		if s, m := catalogs.LastSelection, test.request.Moment; !m.IsZero() && (!s.At.Equal(m.At) || s.Revision != m.Revision) {
 			t.Errorf("the Job was asked for %+v instead of %s", s, m)
+		}
+	}
+}
+
+// TestRestoreAfterFinding verifies that the command which the status prints needs no flag. The cluster has no archive and no
+// spec.storeName, and has made a backup before it learned of its successor.
+func TestRestoreAfterFinding(t *testing.T) {
+	successor := backupformat.CatalogEntry{Name: "prod/demo/west.u1", CreatedAt: time.Now()}
+	for why, want := range map[reason.Reason]string{reason.Superseded: "west.u1", reason.WentBackInTime: "2 timelines compete"} {
+		c, schedule := newFormedCluster(), &v1alpha1.EtcdBackupSchedule{}
+		c.Spec.StoreName, c.Status.Record.DataCheck = "", v1alpha1.DataCheckFailed
+		c.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: string(why)}}
+		schedule.Name, schedule.Spec = "nightly", v1alpha1.EtcdBackupScheduleSpec{ClusterName: "demo", StoreName: "main"}
+
+		sess := plugintest.NewSession(t, nil, c, schedule, plugintest.NewStore("main"))
+		catalogs := &plugintest.Catalogs{Entries: map[string][]backupformat.CatalogEntry{"main": {successor}}}
+		catalogs.Select = func(s backupformat.Selection) backupformat.Recovery {
+			if slices.Contains(s.Exclude, c.Status.ClusterID) {
+				return backupformat.Recovery{Backup: successor.Name}
+			}
+			return backupformat.Recovery{Reason: backupformat.CompetingTimelines, Problem: "2 timelines compete"}
+		}
+		catalogs.Serve(t, sess)
+
+		var o restoreOptions
+		got := fmt.Sprint(o.resolve(t.Context(), sess, c))
+		if o.source != nil {
+			got = o.source.StoredName
+		}
+		if !strings.Contains(got, want) {
+			t.Errorf("after %s: got %q, want %q", why, got, want)
 		}
 	}
 }
