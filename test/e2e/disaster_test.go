@@ -26,10 +26,10 @@ func TestDisasterTwice(t *testing.T) {
 	s.apply(backupStore, etcdCluster, schedule)
 	s.waitForHealthy()
 	s.waitForEvent("BeginBootstrap", "The store has no backup")
-	s.waitForBackupAfter("rare", "").waitForComplete()
-	// The schedule's own backups can share a name, if two disasters fall into one minute.
-	firstScheduled := s.createPastRun("rare", recentRunNames("rare", 40)[0], "main").waitFor(v1alpha1.ConditionComplete)
+	s.waitForBackupAfter("rare", "").waitFor(v1alpha1.ConditionComplete)
 	s.writeKeys("early", 1)
+	// The schedule's own backups can share a name, if two disasters fall into one minute.
+	firstScheduled := s.createPastRun("rare", recentRunNames("rare", 40)[0], "main").waitForComplete()
 	s.createPastRun("rare", recentRunNames("rare", 30)[0], "main") // Retention keeps the newest backup of each timeline.
 
 	first, firstData := s.surviveDisaster("first", func() {
