@@ -159,6 +159,7 @@ func (i *incident) declareCopy() {
 }
 
 // diverge reverts the volume of a single member, and backs it up. The archive then has the keys archived, and the backup has present.
+// The check of a cold start would refuse that volume, so the cluster is created again without its store, and has no witness.
 func (i *incident) diverge() (archived, present *keySet) {
 	i.startWithStore(withReplicas(1))
 	i.apply(scheduleManifest(archiveEverySecond))
@@ -170,12 +171,18 @@ func (i *incident) diverge() (archived, present *keySet) {
 	archived = i.writeKeys("archived", 50)
 	i.waitForSegmentWithin(longTimeout, i.revision())
 
-	start = i.stopMember(0)
+	volume := i.volumeDir(0)
+	i.runKubectl("delete", "etcdbackupschedule", "rare", "--cascade=foreground")
+	i.delete()
 	stopTime := time.Now()
-	must(i.t, wipeVolume(i.volumeDir(0)))
-	runCommand(i.t, "cp", "-a", olderCopy+"/.", i.volumeDir(0))
-	start()
+	must(i.t, wipeVolume(volume))
+	runCommand(i.t, "cp", "-a", olderCopy+"/.", volume)
+
+	i.createDemo(withReplicas(1))
+	i.waitForReady()
 	present = i.writeKeys("present", 10)
+	i.update(withStore("main"))
+	i.apply(scheduleManifest(archiveEverySecond))
 	i.waitForAdviceIn(v1alpha1.KindEtcdBackupSchedule, "rare", v1alpha1.ConditionArchiving, advice.RestoreArchivedHistory)
 	time.Sleep(time.Until(stopTime.Add(11 * time.Second))) // Up to ten seconds count as a difference of clocks. No real revert is that fast.
 	i.runPlugin("backup", i.name)

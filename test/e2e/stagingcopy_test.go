@@ -61,7 +61,7 @@ func testDeclaredCopy(t *testing.T) {
 }
 
 // testIdenticalTwin applies production's manifests and keys to a second Kubernetes. One namespace plays both in turn, which the
-// store cannot tell apart.
+// store cannot tell from a failover.
 func testIdenticalTwin(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
@@ -84,10 +84,10 @@ func testIdenticalTwin(t *testing.T) {
 	s.loseNamespace()
 	reattachVolume()
 	applyWith(continueFromStore)
-	s.assertData(saved, "experiment")
-	s.waitForUnhealthy(reason.DescendantFound, twin, "spec.bootstrap.restore.exclude")
+	s.waitForStalled(string(reason.Superseded), twin, "spec.bootstrap.restore.exclude")
 	withoutTwin := fmt.Sprintf("bootstrap: {restore: {exclude: [%q]}}", twin)
 	applyWith(withoutTwin)
+	s.assertData(saved, "experiment")
 	s.backUp("again")
 	s.waitForHealthy()
 

@@ -46,6 +46,9 @@ func (d DataDir) FreeBytes() (int64, error) {
 	return int64(s.Bavail) * s.Bsize, nil
 }
 
+// maxFillBytes is more than any volume of a test has. On the embedded Kubernetes, a volume is a directory on the machine's own disk.
+const maxFillBytes = 16 << 30
+
 // Fill allocates all free disk space except leaveBytes, without writing data.
 func (d DataDir) Fill(leaveBytes int64) error {
 	free, err := d.FreeBytes()
@@ -55,6 +58,10 @@ func (d DataDir) Fill(leaveBytes int64) error {
 	if free <= leaveBytes {
 		return nil
 	}
+	if free > maxFillBytes {
+		return fmt.Errorf("%s has %d GiB free, so it is no volume of its own. This test needs the local Kubernetes", d, free>>30)
+	}
+
 	file, err := os.OpenFile(d.fillerPath(), os.O_CREATE|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
