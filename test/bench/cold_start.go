@@ -79,20 +79,23 @@ func (s *benchCluster) hibernateAndWake(ctx context.Context) error {
 // readLongestWait returns the longest time that a member has logged between its first linearizable read and the admission of clients.
 func (s *benchCluster) readLongestWait(ctx context.Context) (longest time.Duration, _ error) {
 	for ordinal := range replicas {
-		log, err := s.b.clientset.CoreV1().Pods(namespace).GetLogs(s.memberName(ordinal), &corev1.PodLogOptions{}).DoRaw(ctx)
-		if err != nil {
+		var entry struct{ Waited string }
+		// A member logs this when its last question to a peer has ended, which can be after it is ready.
+		if err := waitUntil(ctx, s.memberName(ordinal)+" has logged its wait", func() (bool, error) {
+			log, err := s.b.clientset.CoreV1().Pods(namespace).GetLogs(s.memberName(ordinal), &corev1.PodLogOptions{}).DoRaw(ctx)
+			for line := range bytes.Lines(log) {
+				if bytes.Contains(line, []byte("clients are admitted")) {
+					return true, json.Unmarshal(line, &entry)
+				}
+			}
+			return false, err
+		}); err != nil {
 			return 0, err
 		}
 
-		var entry struct{ Waited string }
-		for line := range bytes.Lines(log) {
-			if bytes.Contains(line, []byte("clients are admitted")) && json.Unmarshal(line, &entry) == nil {
-				break
-			}
-		}
 		waited, err := time.ParseDuration(entry.Waited)
 		if err != nil {
-			return 0, fmt.Errorf("%s has not logged its wait: %w", s.memberName(ordinal), err)
+			return 0, fmt.Errorf("read the wait of %s: %w", s.memberName(ordinal), err)
 		}
 		longest = max(longest, waited)
 	}
