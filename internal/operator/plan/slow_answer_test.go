@@ -81,6 +81,9 @@ func requireNoDiagnosisFromSlowAnswer(t *testing.T, desired state.Desired, o sta
 				if a.Name == advice.StartNewTimeline.Name && o.Record.Rewind != nil { // A recorded rewind is noted whenever a rule waits.
 					continue
 				}
+				if a.Name == advice.AcceptVolumes.Name && o.RecordedFinding().HasServed() { // So is a late finding.
+					continue
+				}
 				if (a.IsLastResort || lastResortPattern.MatchString(a.String())) && !slices.ContainsFunc(before, func(b advice.Advice) bool { return b.Name == a.Name }) {
 					t.Errorf("one slow answer leads to advice of last resort: %s: %s", d.Message.Explanation(), a.Name)
 				}
