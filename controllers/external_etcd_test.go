@@ -122,7 +122,7 @@ func TestRestoredControlPlaneKeepsItsBackup(t *testing.T) {
 	}
 	updateStatus(t, job)
 
-	backup.wantBackupCondition(v1alpha1.ConditionFailed, metav1.ConditionFalse, "FindingData", storedAs)
+	backup.wantBackupCondition(v1alpha1.ConditionFailed, metav1.ConditionFalse, "FindingData", string(storedAs))
 	find := backup.wantJobArg(builders.FindJobName(name), fmt.Sprintf(`"name":%q}`, storedAs))
 	if !slices.Contains(find.Env, corev1.EnvVar{Name: "JOB_UID", Value: string(job.UID)}) {
 		t.Errorf("the Job cannot check the signature: %v", find.Env)

@@ -15,7 +15,7 @@ import (
 var storedSum = strings.Repeat("5e", 32)
 
 // storeBackup writes a backup of one byte to a volume.
-func storeBackup(t *testing.T, volume, name string, lineage etcd.ClusterID) {
+func storeBackup(t *testing.T, volume string, name backupformat.Name, lineage etcd.ClusterID) {
 	t.Helper()
 	content := backupformat.Content{Size: 1, SHA256: storedSum}
 	manifest, err := backupformat.Encode(backupformat.Manifest{
@@ -24,7 +24,7 @@ func storeBackup(t *testing.T, volume, name string, lineage etcd.ClusterID) {
 		Compression: backupformat.CompressionNone, Verification: backupformat.VerificationHash, Timeline: timeline.Origin{}.Begin(lineage, 0),
 	})
 	must(t, err)
-	file := filepath.Join(volume, name)
+	file := filepath.Join(volume, string(name))
 	must(t, os.MkdirAll(filepath.Dir(file), 0o700))
 	must(t, os.WriteFile(file+".json", manifest, 0o600))
 	must(t, os.WriteFile(file+".db", []byte("x"), 0o600))

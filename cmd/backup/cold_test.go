@@ -26,7 +26,7 @@ func TestColdBackup(t *testing.T) {
 	s := newDialectStore(t, server, dialect{http.StatusForbidden, "InvalidObjectState", func(r *http.Request) bool {
 		return r.Method == http.MethodGet && strings.Contains(r.URL.Path, cold.Load().(string))
 	}}, nil)
-	save, older := saveRequest(startEtcd(t, 0)), backupSeries+"202611010300."+backupUID
+	save, older := saveRequest(startEtcd(t, 0)), backupformat.Name(backupSeries+"202611010300."+backupUID)
 	save.Selection.Name = older
 	storedAt := s.run(0, save).Manifest.CreatedAt
 	time.Sleep(time.Until(storedAt.Add(2 * time.Second))) // The store's times are whole seconds, and a tie counts as newer.
@@ -34,11 +34,11 @@ func TestColdBackup(t *testing.T) {
 	s.run(0, save)
 	newest := selection{Namespace: "prod", Cluster: "demo"}
 
-	cold.Store(older)
+	cold.Store(string(older))
 	if got := s.read(0, newest).Manifest; got == nil || got.Name != backupName {
 		t.Errorf("the recovery has read %+v", got)
 	}
-	check := &backupformat.Check{Series: backupSeries, Expected: []string{older, backupName}, CleanOlderThan: time.Nanosecond}
+	check := &backupformat.Check{Series: backupSeries, Expected: []backupformat.Name{older, backupName}, CleanOlderThan: time.Nanosecond}
 	if r := s.run(0, request{Selection: newest, Check: check}); r.Recovery == nil || r.Recovery.Problem != "" || len(r.Missing)+r.Cleaned > 0 {
 		t.Errorf("the check returned %+v", r)
 	}

@@ -23,12 +23,12 @@ import (
 func TestLinesExternal34(t *testing.T) {
 	client, _ := realetcd.StartCluster34(t, "a", "b", "c")
 	secret, volume := map[string]string{"endpoints": strings.Join(client.Endpoints(), ",")}, t.TempDir()
-	save := func(code int, name, verifyWith string) backupformat.Result {
+	save := func(code int, name backupformat.Name, verifyWith string) backupformat.Result {
 		r := saveExternal(t, volume, name, secret["endpoints"], secret)
 		r.Source.VerifyWith, r.Save.Attempts = verifyWith, 0
 		return runRequest(t, code, r)
 	}
-	saveAndVerify := func(name string) backupformat.Result {
+	saveAndVerify := func(name backupformat.Name) backupformat.Result {
 		result := save(0, name, "3.5")
 		m := result.Manifest
 		file := fetchSnapshot(t, volume, "", selection{Name: m.Name})
@@ -56,9 +56,9 @@ func TestLinesExternal34(t *testing.T) {
 	for name, op := range map[string]clientv3.Op{"put": clientv3.OpPut("a", "last"), "deletion": clientv3.OpDelete("b")} {
 		_, err := client.Compact(t.Context(), write(op), clientv3.WithCompactPhysical())
 		must(t, err)
-		saveAndVerify("idle-and-compacted-at-" + name)
+		saveAndVerify(backupformat.Name("idle-and-compacted-at-" + name))
 		write(clientv3.OpPut("d", name))
-		saveAndVerify("compacted-at-" + name)
+		saveAndVerify(backupformat.Name("compacted-at-" + name))
 	}
 	fence := &etcdserverpb.AlarmRequest{Action: etcdserverpb.AlarmRequest_ACTIVATE, MemberID: 0x71756f7261746500, Alarm: etcdserverpb.AlarmType_CORRUPT}
 	_, err := etcdserverpb.NewMaintenanceClient(client.ActiveConnection()).Alarm(t.Context(), fence)

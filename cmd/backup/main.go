@@ -95,7 +95,7 @@ func (o *operation) run(ctx context.Context) error {
 		return err
 	}
 	defer func() { _ = st.Close() }()
-	o.result.Location = st.URL(o.Selection.Name)
+	o.result.Location = st.URL(string(o.Selection.Name))
 	switch {
 	case o.Save != nil:
 		return o.save(ctx, st)

@@ -98,7 +98,8 @@ func TestCheckExpects(t *testing.T) {
 		must(t, os.Chtimes(file, old, old))
 	}
 	result := runRequest(t, 0, request{Store: volumeStore(volume + "/etcd"), Check: &backupformat.Check{
-		Series: "prod/demo/nightly-", CleanOlderThan: 24 * time.Hour, Expected: []string{"prod/demo/nightly-202611280300", "prod/demo/nightly-202611270300"},
+		Series: "prod/demo/nightly-", CleanOlderThan: 24 * time.Hour,
+		Expected: []backupformat.Name{"prod/demo/nightly-202611280300", "prod/demo/nightly-202611270300"},
 	}})
 	if result.Cleaned != 1 || !slices.Equal(result.Missing, []int{0, 1}) {
 		t.Errorf("the result is %+v", result)
@@ -143,7 +144,7 @@ func TestUnknownFormatResult(t *testing.T) {
 			t.Errorf("the result is %+v", result)
 		}
 	}
-	result := runRequest(t, 0, request{Store: st, Check: &backupformat.Check{Expected: []string{"future.u1"}}})
+	result := runRequest(t, 0, request{Store: st, Check: &backupformat.Check{Expected: []backupformat.Name{"future.u1"}}})
 	if result.UnknownFormat != 1 || len(result.Missing) != 0 {
 		t.Errorf("the result is %+v", result)
 	}
@@ -162,8 +163,8 @@ func readRequest(st backupformat.StoreAccess, s selection) request {
 	return request{Store: st, Selection: s, Read: &backupformat.Read{}}
 }
 
-func deleteRequest(st backupformat.StoreAccess, name string) request {
-	return request{Store: st, Selection: selection{Name: name}, Delete: &backupformat.Delete{OwnerUID: backupformat.OwnerUID(name)}}
+func deleteRequest(st backupformat.StoreAccess, name backupformat.Name) request {
+	return request{Store: st, Selection: selection{Name: name}, Delete: &backupformat.Delete{OwnerUID: name.OwnerUID()}}
 }
 
 // runRequest carries out a request, checks its exit code and returns its decoded termination message.

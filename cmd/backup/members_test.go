@@ -48,7 +48,7 @@ func TestDamage(t *testing.T) {
 	save := func(keys string) (backupformat.Manifest, []byte) {
 		r := source.NewSaveRequest()
 		r.Store, r.Paths.Age = volumeStore(volume), keys
-		text, err := os.ReadFile(filepath.Join(volume, backupformat.ManifestName(runRequest(t, 0, r).Manifest.Name))) // A result has no recipients.
+		text, err := os.ReadFile(filepath.Join(volume, runRequest(t, 0, r).Manifest.Name.ManifestKey())) // A result has no recipients.
 		must(t, err)
 		m, err := backupformat.Decode(text)
 		must(t, err)
@@ -59,7 +59,7 @@ func TestDamage(t *testing.T) {
 	send := func(code int, m backupformat.Manifest, data []byte, keys string) backupformat.Result {
 		text, err := backupformat.Encode(m)
 		must(t, err)
-		must(t, os.WriteFile(filepath.Join(volume, backupformat.ManifestName(m.Name)), text, 0o600))
+		must(t, os.WriteFile(filepath.Join(volume, m.Name.ManifestKey()), text, 0o600))
 		must(t, os.WriteFile(filepath.Join(volume, m.DataKey()), data, 0o600))
 		r := target.request(nil)
 		r.Send.Fence, r.Store, r.Selection.Name, r.Paths.Age = 0, volumeStore(volume), m.Name, keys

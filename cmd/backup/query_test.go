@@ -6,7 +6,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"path"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -54,7 +53,7 @@ func TestQuery(t *testing.T) {
 			t.Errorf("%s answers without the token: %s", queryPath, resp.Status)
 		}
 	}
-	if entries, err := client.ReadCatalog(ctx, path.Dir(m.Name)+"/"); err != nil || len(entries) != 1 || !entries[0].Encrypted {
+	if entries, err := client.ReadCatalog(ctx, m.Name.Dir()); err != nil || len(entries) != 1 || !entries[0].Encrypted {
 		t.Errorf("the catalog is %+v: %v", entries, err)
 	}
 	named := selection{Name: m.Name, SHA256: m.Plain.SHA256}

@@ -28,7 +28,7 @@ func mountSecret(t *testing.T, data map[string]string) string {
 }
 
 // saveExternal returns the request that backs up an external etcd as prod/external.kube/NAME. endpoints is separated by commas.
-func saveExternal(t *testing.T, volume, name, endpoints string, secret map[string]string) request {
+func saveExternal(t *testing.T, volume string, name backupformat.Name, endpoints string, secret map[string]string) request {
 	return request{
 		Store: volumeStore(volume), Paths: backupformat.Paths{Source: mountSecret(t, secret)},
 		Cluster: backupformat.Cluster{Namespace: "prod", Name: "external.kube"}, Selection: selection{Name: "prod/external.kube/" + name},
@@ -130,7 +130,7 @@ func TestExternalTwins(t *testing.T) {
 	var id string
 	for _, name := range []string{"a", "b"} {
 		url := realetcd.StartCluster(t, name)[0].ClientURL
-		id = runRequest(t, 0, saveExternal(t, volume, name, url, map[string]string{"endpoints": url})).Manifest.Cluster.ID
+		id = runRequest(t, 0, saveExternal(t, volume, backupformat.Name(name), url, map[string]string{"endpoints": url})).Manifest.Cluster.ID
 	}
 	if result := runRequest(t, backupformat.ExitRefused, read); result.Reason != backupformat.CompetingTimelines {
 		t.Errorf("the result is %+v", result)

@@ -99,7 +99,7 @@ func prepareBackupCuts(t *testing.T) cutFunc {
 		s := volumeStore{t, source, cut.disk}
 		cut.Command = s.command(s.newSaveRequest())
 		interrupted := cut.awaitKill(t, cut.launchTracer(t)) != ""
-		if _, err := os.Stat(filepath.Join(cut.disk.dir, backupformat.ManifestName(backupName))); interrupted && err != nil {
+		if _, err := os.Stat(filepath.Join(cut.disk.dir, backupformat.Name(backupName).ManifestKey())); interrupted && err != nil {
 			s.save()
 		}
 		requireKeys(t, s.restore(), keys)

@@ -72,7 +72,7 @@ func (d *backupBench) runDefaultBackup(ctx context.Context, name string) (result
 	if err != nil {
 		return result, err
 	}
-	text, err := os.ReadFile(filepath.Join(dir, backupformat.ManifestName(strings.TrimPrefix(backup.Status.Location, "volume://"+d.store.Name))))
+	text, err := os.ReadFile(filepath.Join(dir, backupformat.Name(strings.TrimPrefix(backup.Status.Location, "volume://"+d.store.Name)).ManifestKey()))
 	if err == nil {
 		result.Manifest, err = backupformat.Decode(text)
 	}

@@ -5,7 +5,6 @@ package e2e
 import (
 	"context"
 	"fmt"
-	"path"
 	"path/filepath"
 	"strings"
 	"time"
@@ -264,7 +263,7 @@ func (i *incident) restoreWithoutBackup() {
 	i.run(rollBack.Command())
 	rollBack.Cured(i.waitForCure(keys))
 	i.createRestore("", "again", func(r *v1alpha1.EtcdRestore) {
-		r.Spec.Backup = &v1alpha1.BackupSelector{StoredName: path.Base(resource.BackupName(saved))}
+		r.Spec.Backup = &v1alpha1.BackupSelector{StoredName: resource.BackupName(saved).Base()}
 	}).waitForComplete()
 	byName.Cured(i.waitForCure(keys))
 }

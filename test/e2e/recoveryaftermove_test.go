@@ -4,7 +4,6 @@ package e2e
 
 import (
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -47,7 +46,7 @@ func TestRecoveryAfterMove(t *testing.T) {
 	b.apply(store, schedule)
 	b.runPlugin("import", "--from", a.namespace.name+"/demo", "-f", b.writeManifests(unchanged), "--yes")
 	serve(b)
-	old := path.Base(resource.BackupName(b.backUp("old")))
+	old := resource.BackupName(b.backUp("old")).Base()
 
 	// The old manifest is applied again while the moved cluster serves.
 	moved := "has moved to " + b.namespace.name + "/demo"

@@ -120,14 +120,14 @@ func (a *Archive) StoreBackup(name string) {
 	a.must(err)
 	defer source.Close()
 	saved, err := job.Save(a.t.Context(), source, a.store, job.SaveOptions{
-		Name: a.namespace + "/demo/" + name + ".u1", Timeline: a.Timeline, Stream: compressed, ToolVersion: "test",
+		Name: backupformat.Name(a.namespace + "/demo/" + name + ".u1"), Timeline: a.Timeline, Stream: compressed, ToolVersion: "test",
 		Cluster: backupformat.Cluster{Namespace: a.namespace, Name: "demo", ID: a.Timeline.ID.String()},
 	})
 	a.must(err)
 	saved.Manifest.CreatedAt = a.Now
 	text, err := backupformat.Encode(saved.Manifest)
 	a.must(err)
-	a.must(a.store.PutBytes(a.t.Context(), backupformat.ManifestName(saved.Manifest.Name), false, text))
+	a.must(a.store.PutBytes(a.t.Context(), saved.Manifest.Name.ManifestKey(), false, text))
 }
 
 // StartQueries is an archived.StartFunc that serves the archive in this process.

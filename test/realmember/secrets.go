@@ -116,7 +116,7 @@ func (c *Cluster) NewSaveRequest() backupformat.Request {
 	return backupformat.Request{
 		Cluster: backupformat.Cluster{Namespace: "prod", Name: "demo", ID: c.Timeline.ID.String()}, Timeline: c.Timeline,
 		Source: backupformat.Source{Endpoints: c.Endpoints}, Paths: backupformat.Paths{Source: c.TLSDir},
-		Selection: backupformat.Selection{Name: "prod/demo/" + strings.ToLower(rand.Text())}, Save: &backupformat.Save{},
+		Selection: backupformat.Selection{Name: backupformat.Name("prod/demo/" + strings.ToLower(rand.Text()))}, Save: &backupformat.Save{},
 	}
 }
 

@@ -13,8 +13,8 @@ const maxBackupSkew = 10 * time.Second
 // FindDiverged returns the backups that have another history than the archive of their timeline, and so are no bases of it. The
 // result has the end of that archive, by the name of the backup. readHeader is called only for the last segment of a run that ends
 // before a backup began, and returns zero for an unusable one.
-func (x Index) FindDiverged(backups []backupformat.Manifest, readHeader func(backupformat.SegmentName) Header) map[string]*backupformat.Point {
-	diverged, runs := map[string]*backupformat.Point{}, x.Runs()
+func (x Index) FindDiverged(backups []backupformat.Manifest, readHeader func(backupformat.SegmentName) Header) map[backupformat.Name]*backupformat.Point {
+	diverged, runs := map[backupformat.Name]*backupformat.Point{}, x.Runs()
 	for i, run := range runs {
 		end, last := &backupformat.Point{Revision: run.LastRevision(), Time: run.End()}, run[len(run)-1]
 		hasLaterRun := i+1 < len(runs) && runs[i+1][0].Timeline == last.Timeline

@@ -100,9 +100,9 @@ func (x Index) CheckLink(name backupformat.SegmentName, previous string, base ba
 }
 
 // Periods returns the periods that can be restored, by the name of the backup with which each begins.
-func (x Index) Periods(backups []backupformat.Manifest) map[string]backupformat.Period {
+func (x Index) Periods(backups []backupformat.Manifest) map[backupformat.Name]backupformat.Period {
 	oldestFirst := slices.SortedFunc(slices.Values(backups), func(a, b backupformat.Manifest) int { return a.CreatedAt.Compare(b.CreatedAt) })
-	periods := map[string]backupformat.Period{}
+	periods := map[backupformat.Name]backupformat.Period{}
 	for _, run := range x.Runs() {
 		last := run.LastRevision()
 		i := slices.IndexFunc(oldestFirst, func(m backupformat.Manifest) bool {

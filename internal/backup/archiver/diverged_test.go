@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"path"
 	"regexp"
 	"slices"
 	"testing"
@@ -68,7 +67,7 @@ func (f *fixture) requireBothHistories(end int64, archived map[string]string) {
 	entries, err := reader.Catalog(t.Context(), "prod/demo/")
 	must(t, err)
 	for _, e := range entries {
-		if isBase := path.Base(e.Name) == "base-1"; isBase != (e.Period != nil) || isBase != (e.DivergedFrom == nil) {
+		if isBase := e.Name.Base() == "base-1"; isBase != (e.Period != nil) || isBase != (e.DivergedFrom == nil) {
 			t.Errorf("the catalog has %+v", e)
 		}
 	}
@@ -84,7 +83,7 @@ func (f *fixture) requireBothHistories(end int64, archived map[string]string) {
 	if t.Log(err); job.ReasonOf(err) != backupformat.CompetingTimelines || choices == nil {
 		t.Fatal("a recovery does not offer both histories")
 	}
-	other, readErr := job.ReadManifest(t.Context(), f.store, "prod/demo/"+choices[2])
+	other, readErr := job.ReadManifest(t.Context(), f.store, backupformat.Name("prod/demo/"+choices[2]))
 	must(t, readErr)
 	want := []string{advice.BootstrapArchivedHistory.Name, advice.BootstrapOtherHistory.Name}
 	if other.Revision > end {
@@ -96,7 +95,7 @@ func (f *fixture) requireBothHistories(end int64, archived map[string]string) {
 	at, err := time.Parse(time.RFC3339, choices[1])
 	must(t, err)
 	f.requireKeys(backupformat.Selection{NewCluster: selection.NewCluster, At: at}, archived)
-	f.requireRestores(backupformat.Selection{NewCluster: selection.NewCluster, Name: "prod/demo/" + choices[2]}, 0)
+	f.requireRestores(backupformat.Selection{NewCluster: selection.NewCluster, Name: backupformat.Name("prod/demo/" + choices[2])}, 0)
 
 	recovery, err := reader.CheckRecovery(t.Context(), selection, &backupformat.Manifest{Timeline: f.Timeline})
 	if err != nil || recovery.Histories == nil || !slices.Equal(recovery.Advice, []string{advice.RestoreArchivedHistory.Name, advice.KeepPresentHistory.Name}) {

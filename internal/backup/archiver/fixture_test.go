@@ -177,7 +177,7 @@ func (f *fixture) saveBase() {
 	defer source.Close()
 	f.backups++
 	_, err = job.Save(f.t.Context(), source, f.store, job.SaveOptions{
-		Name: fmt.Sprint("prod/demo/base-", f.backups), Cluster: backupformat.Cluster{Namespace: "prod", Name: "demo", ID: f.Timeline.ID.String()},
+		Name: backupformat.Name(fmt.Sprint("prod/demo/base-", f.backups)), Cluster: backupformat.Cluster{Namespace: "prod", Name: "demo", ID: f.Timeline.ID.String()},
 		Timeline: f.Timeline, Stream: f.keys.Stream, Signer: f.keys.Signer,
 	})
 	must(f.t, err)

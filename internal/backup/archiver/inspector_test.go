@@ -23,8 +23,8 @@ func (f *fixture) awaitBase(want bool) {
 func TestBaseLost(t *testing.T) {
 	const base = "prod/demo/base-1"
 	for name, selectKey := range map[string]func(*fixture) string{
-		"manifest": func(*fixture) string { return backupformat.ManifestName(base) },
-		"data":     func(*fixture) string { return backupformat.DataName(base, backupformat.CompressionZstd, true) },
+		"manifest": func(*fixture) string { return backupformat.Name(base).ManifestKey() },
+		"data":     func(*fixture) string { return backupformat.Name(base).DataKey(backupformat.CompressionZstd, true) },
 		"segment without a revision": func(f *fixture) string {
 			before := f.awaitStored(0).UnixMilli
 			segment := f.deleteUser("first")

@@ -111,17 +111,17 @@ func TestManifestRefused(t *testing.T) {
 }
 
 func TestNamesRoundTrip(t *testing.T) {
-	for _, name := range []string{"a", "demo-1", "prod/demo.db", "x.json", "x.db.zst", "x.db.zst.age", "A_b.9"} {
-		if err := CheckName(name); err != nil {
+	for _, name := range []Name{"a", "demo-1", "prod/demo.db", "x.json", "x.db.zst", "x.db.zst.age", "A_b.9"} {
+		if err := name.Validate(); err != nil {
 			t.Error(err)
 		}
-		if got, want := ParseObject(ManifestName(name)), (Object{Kind: KindManifest, Name: name}); got != want {
+		if got, want := ParseObject(name.ManifestKey()), (Object{Kind: KindManifest, Name: name}); got != want {
 			t.Errorf("%+v, want %+v", got, want)
 		}
 		seen := map[string]bool{}
 		for _, compression := range []Compression{CompressionNone, CompressionZstd} {
 			for _, encrypted := range []bool{false, true} {
-				key := DataName(name, compression, encrypted)
+				key := name.DataKey(compression, encrypted)
 				want := Object{Kind: KindData, Name: name, Compression: compression, Encrypted: encrypted}
 				if got := ParseObject(key); got != want {
 					t.Errorf("%s: %+v, want %+v", key, got, want)
@@ -129,11 +129,11 @@ func TestNamesRoundTrip(t *testing.T) {
 				seen[key] = true
 			}
 		}
-		for _, key := range DataNames(name) {
+		for _, key := range name.DataKeys() {
 			delete(seen, key)
 		}
 		if len(seen) > 0 {
-			t.Errorf("DataNames lacks %v", seen)
+			t.Errorf("DataKeys lacks %v", seen)
 		}
 	}
 }
@@ -145,6 +145,24 @@ func TestNotABackup(t *testing.T) {
 	} {
 		if got := ParseObject(key); got.Kind != KindOther {
 			t.Errorf("%q is taken for %+v", key, got)
+		}
+	}
+}
+
+// TestNameParts verifies the parts of an EtcdBackup's name, and of names that lack some of them.
+func TestNameParts(t *testing.T) {
+	for name, want := range map[Name][6]string{
+		NewName("prod", "demo", "nightly", "u1"): {"prod/demo/", "prod", "demo", "nightly.u1", "nightly", "u1"},
+		"prod/external.kube/by-hand":             {"prod/external.kube/", "prod", "external.kube", "by-hand", "by-hand", ""},
+	} {
+		if got := [6]string{name.Dir(), name.Namespace(), name.Cluster(), name.Base(), name.Owner(), name.OwnerUID()}; got != want {
+			t.Errorf("%s has the parts %q, want %q", name, got, want)
+		}
+	}
+
+	for _, name := range []Name{"", "x"} {
+		if name.Dir() != "" || name.Base() != string(name) {
+			t.Errorf("%q has the directory %q and the base %q", name, name.Dir(), name.Base())
 		}
 	}
 }
@@ -173,7 +191,7 @@ func TestResultTooLong(t *testing.T) {
 func TestSeries(t *testing.T) {
 	const uidSuffix = ".0a1b2c3d-0000-4000-8000-000000000009"
 	s := Series("prod/demo/nightly-")
-	for name, want := range map[string]bool{
+	for name, want := range map[Name]bool{
 		"prod/demo/nightly-202611280300" + uidSuffix:     true,
 		"prod/demo/nightly-202611280300.old":             false,
 		"prod/demo/nightly-202611280300":                 false,

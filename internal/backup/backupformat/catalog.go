@@ -1,7 +1,6 @@
 package backupformat
 
 import (
-	"path"
 	"strings"
 	"time"
 
@@ -9,33 +8,30 @@ import (
 )
 
 // Reference identifies a backup in a store. SHA256 is the checksum of its database, or empty until it is complete.
-type Reference struct{ Name, SHA256 string }
+type Reference struct {
+	Name   Name
+	SHA256 string
+}
 
 const checksumSeparator = "@sha256:"
 
 // ParseReference is the inverse of Reference.String. It does not validate the text.
 func ParseReference(text string) Reference {
 	name, sum, _ := strings.Cut(text, checksumSeparator)
-	return Reference{name, sum}
+	return Reference{Name(name), sum}
 }
 
 // String returns NAME@sha256:CHECKSUM, or only the name.
 func (r Reference) String() string {
 	if r.SHA256 == "" {
-		return r.Name
+		return string(r.Name)
 	}
-	return r.Name + checksumSeparator + r.SHA256
-}
-
-// OwnerName returns the name of the EtcdBackup that made the named backup.
-func OwnerName(name string) string {
-	owner, _, _ := strings.Cut(path.Base(name), ".")
-	return owner
+	return string(r.Name) + checksumSeparator + r.SHA256
 }
 
 // CatalogEntry describes one backup to a user. If Problem is set, only Name is known.
 type CatalogEntry struct {
-	Name      string         `json:"name"`
+	Name      Name           `json:"name"`
 	Problem   Reason         `json:"problem,omitempty"`
 	CreatedAt time.Time      `json:"createdAt,omitzero"`
 	Timeline  etcd.ClusterID `json:"timeline,omitzero"`

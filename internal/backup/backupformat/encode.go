@@ -98,7 +98,7 @@ func (m Manifest) Validate() error {
 	case m.Verification != VerificationNone && m.Verification != VerificationHash && m.Verification != VerificationRestore:
 		return fmt.Errorf("verification %q: want None, Hash or Restore", m.Verification)
 	}
-	if err := CheckName(m.Name); err != nil {
+	if err := m.Name.Validate(); err != nil {
 		return err
 	}
 	if err := cmp.Or(m.Encryption.validate(), m.validateTimeline()); err != nil {

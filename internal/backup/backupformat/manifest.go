@@ -11,7 +11,7 @@ import (
 
 // FormatVersion is the version of the manifest format that this build writes. Any new field or enum value
 // needs a new version, because Decode is strict. So that every build recognizes a format that it cannot read, a manifest
-// of any version must be a JSON object with the field formatVersion, of at most MaxManifestSize bytes, at ManifestName.
+// of any version must be a JSON object with the field formatVersion, of at most MaxManifestSize bytes, at Name.ManifestKey.
 // It should keep toolVersion, with which an earlier release names the one that can read it.
 //
 // Decode and SignedBy must accept every released version, of which 1 is the first. test/stored has a backup of each.
@@ -47,7 +47,7 @@ type Manifest struct {
 	// FormatVersion must equal the constant FormatVersion.
 	FormatVersion int `json:"formatVersion"`
 	// Name is the backup's name in the store. A manifest that is stored under a different name belongs to another backup.
-	Name    string  `json:"name"`
+	Name    Name    `json:"name"`
 	Cluster Cluster `json:"cluster"`
 	// EtcdVersion is the version of the source member, such as "3.7.3".
 	EtcdVersion string `json:"etcdVersion"`
@@ -146,4 +146,4 @@ func (m Manifest) ReadBackDuration() time.Duration {
 }
 
 // DataKey returns the key of the backup's data object, relative to the store's prefix.
-func (m Manifest) DataKey() string { return DataName(m.Name, m.Compression, m.Encryption != nil) }
+func (m Manifest) DataKey() string { return m.Name.DataKey(m.Compression, m.Encryption != nil) }

@@ -165,7 +165,7 @@ type Delete struct {
 type Check struct {
 	Series Series `json:"series"`
 	// Expected names the backups that should exist. Result.Missing has indexes into it.
-	Expected []string `json:"expected,omitempty"`
+	Expected []Name `json:"expected,omitempty"`
 	// CleanOlderThan is the age at which data without a manifest, and unfinished uploads, are removed. Zero removes nothing.
 	CleanOlderThan time.Duration `json:"cleanOlderThan,omitempty"`
 	// ExpireArchiveOf is the UID of the schedule whose expired segments are deleted, or empty. It needs the Timeline.

@@ -73,7 +73,7 @@ type Result struct {
 // Recovery is the outcome of selecting a backup without restoring it. All fields are empty if there is no backup to select.
 type Recovery struct {
 	// Backup is the name of the backup that a recovery would take.
-	Backup string `json:"backup,omitempty"`
+	Backup Name `json:"backup,omitempty"`
 	// File is set in place of Backup if the selection names a file.
 	File string `json:"file,omitempty"`
 	// Problem explains why a recovery would stop, or would not take the newest backup of the running cluster.

@@ -6,7 +6,7 @@ import "time"
 // same code in package job, so that they cannot disagree.
 type Selection struct {
 	// Name selects the backup with this path in the store. Point, unless it is nil, repeats an earlier merge into that backup.
-	Name  string `json:"name,omitempty"`
+	Name  Name   `json:"name,omitempty"`
 	Point *Point `json:"point,omitempty"`
 	// File selects an object without a manifest: the output of etcdctl snapshot save, or the database in a copy of a member's volume.
 	File string `json:"file,omitempty"`
@@ -44,7 +44,7 @@ func (s Selection) IsEmpty() bool { return !s.IsNamed() && s.Cluster == "" }
 // HasMoment reports whether At or Revision is set.
 func (s Selection) HasMoment() bool { return s.Revision != 0 || !s.At.IsZero() }
 
-// Dir returns the directory of the selected cluster's backups with a final slash, or "" without a cluster; see OwnedName.
+// Dir returns the directory of the selected cluster's backups with a final slash, or "" without a cluster; see Name.
 func (s Selection) Dir() string {
 	if s.Cluster == "" {
 		return ""

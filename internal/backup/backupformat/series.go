@@ -15,8 +15,8 @@ var seriesSuffixPattern = regexp.MustCompile(`^[0-9]{12}[.][-0-9a-f]{36}$`)
 
 // Has reports whether the named backup belongs to the series. For example, nightly- does not match the backups of
 // nightly-two-.
-func (s Series) Has(name string) bool {
-	rest, ok := strings.CutPrefix(name, string(s))
+func (s Series) Has(name Name) bool {
+	rest, ok := strings.CutPrefix(string(name), string(s))
 	return ok && (s == "" || strings.HasSuffix(string(s), "/") || seriesSuffixPattern.MatchString(rest))
 }
 

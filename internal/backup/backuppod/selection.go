@@ -23,7 +23,7 @@ func Select(c *v1alpha1.EtcdCluster, s v1alpha1.BackupSelector) backupformat.Sel
 		selection.At = cmp.Or(at, time.Unix(0, 0)).UTC()
 	}
 	if s.StoredName != "" {
-		selection.Name = path.Join(selection.Namespace, selection.Cluster, s.StoredName)
+		selection.Name = backupformat.Name(path.Join(selection.Namespace, selection.Cluster, s.StoredName))
 	}
 	return selection
 }

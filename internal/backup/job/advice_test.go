@@ -85,7 +85,7 @@ func TestSelectionAdvice(t *testing.T) {
 	}{
 		{cure.Follow(t, advice.ExcludeFromRestore), func() { must(t, a.st.Delete(t.Context(), saveNewest().DataKey())) }, exclude},
 		{cure.Follow(t, advice.ExcludeFromRestore), func() { a.put(2, saveNewest().DataKey(), []byte("cut")) }, exclude},
-		{cure.Follow(t, advice.ExcludeFromRestore), func() { a.put(2, saveNewest().Name+".json", []byte("{")) }, exclude},
+		{cure.Follow(t, advice.ExcludeFromRestore), func() { a.put(2, saveNewest().Name.ManifestKey(), []byte("{")) }, exclude},
 		{cure.Follow(t, advice.ExcludeFromRestore), func() { a.save(3, timeline.Origin{}.Begin(0xb1, 0)) }, exclude},
 		{cure.Follow(t, advice.ExcludeFromRestore), func() { a.putSegments(20, 25) }, exclude},
 		{cure.Follow(t, advice.ChooseArchivedMoment), func() { a.selector.Revision = 99 }, func(error) { a.selector.Revision = 10 }},

@@ -63,7 +63,7 @@ func (a archived) saveBase(revision, compacted, last int64) backupformat.Manifes
 	}))
 	var database bytes.Buffer
 	must(a.t, db.View(func(tx *bolt.Tx) error { _, err := tx.WriteTo(&database); return err }))
-	source, o := newThreeMemberCluster(), newSaveOptions(fmt.Sprint("prod/demo/b", revision))
+	source, o := newThreeMemberCluster(), newSaveOptions(backupformat.Name(fmt.Sprint("prod/demo/b", revision)))
 	source.content, _ = io.ReadAll(stream.AppendChecksum(&database))
 	o.Identities, o.Stream.Recipients = a.ids, a.recipients
 	m := mustSave(a.t, source, a.st, o).Manifest

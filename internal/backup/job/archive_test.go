@@ -223,7 +223,7 @@ func TestArchiveRetention(t *testing.T) {
 	expire("successor", time.Since(atSecond(40)), 1)
 	expire("s", 0, 0)
 	a.wantRevision(a.revision(12), 12)
-	must(t, a.st.Delete(t.Context(), backupformat.ManifestName(oldest.Name)))
+	must(t, a.st.Delete(t.Context(), oldest.Name.ManifestKey()))
 	expire("successor", time.Since(atSecond(40)), 2)
 	a.wantRevision(a.revision(23), 23)
 	expire("s", time.Since(atSecond(40)), 2)

@@ -3,7 +3,6 @@ package job
 import (
 	"cmp"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 	"time"
@@ -42,7 +41,7 @@ func (c candidate) describe() string {
 	if !c.archivedUntil.IsZero() {
 		archived = ", archived until " + c.archivedUntil.Format(time.RFC3339)
 	}
-	name := path.Base(c.Name)
+	name := c.Name.Base()
 	if c.fork != nil {
 		name = "the restore from " + name
 	}
@@ -57,7 +56,7 @@ func (c candidate) mayBeNewerThan(good candidate) bool {
 
 // span returns the backup's timeline, as if this were its only backup.
 func (c candidate) span() span {
-	s := span{Record: c.Timeline, dir: path.Dir(c.Name) + "/", lastSeen: c.lastSeen(), backedUp: c.Revision, segments: c.segments}
+	s := span{Record: c.Timeline, dir: c.Name.Dir(), lastSeen: c.lastSeen(), backedUp: c.Revision, segments: c.segments}
 	s.ID, s.began = c.TimelineID(), c.Timeline.BeganBy(c.CreatedAt)
 	return s
 }
@@ -68,7 +67,7 @@ type candidates []candidate
 // without returns a copy that lacks the backups with these names or timeline IDs.
 func (cs candidates) without(exclude []string) candidates {
 	return slices.DeleteFunc(slices.Clone(cs), func(c candidate) bool {
-		return slices.Contains(exclude, path.Base(c.Name)) || slices.Contains(exclude, c.TimelineID().String())
+		return slices.Contains(exclude, c.Name.Base()) || slices.Contains(exclude, c.TimelineID().String())
 	})
 }
 

@@ -38,7 +38,7 @@ func (r Reader) Check(ctx context.Context, request backupformat.Request, keysErr
 	}
 	if check.ExpireArchiveOf != "" {
 		retention := archive.Retention{ScheduleUID: check.ExpireArchiveOf, Series: check.Series, Timeline: request.Timeline, KeepFor: check.KeepArchiveFor}
-		var diverged map[string]*backupformat.Point
+		var diverged map[backupformat.Name]*backupformat.Point
 		if diverged, err = r.findDiverged(ctx, inv); err != nil {
 			return err
 		}
@@ -81,9 +81,9 @@ func (r Reader) countUnreadable(inv *Inventory) (unknownFormat, withoutIdentity 
 
 // findMissing returns the indexes in names of the backups whose manifest or data is no longer in the store. A backup whose
 // manifest cannot be read is not missing. The store must confirm each loss, because a listing may be incomplete.
-func (inv *Inventory) findMissing(ctx context.Context, st Store, names []string) (missing []int, _ error) {
+func (inv *Inventory) findMissing(ctx context.Context, st Store, names []backupformat.Name) (missing []int, _ error) {
 	for i, name := range names {
-		key := backupformat.ManifestName(name)
+		key := name.ManifestKey()
 		if j := slices.IndexFunc(inv.backups, func(c candidate) bool { return c.Name == name }); j >= 0 {
 			if key = inv.backups[j].DataKey(); inv.backups[j].problem != nil || inv.data[key].Key != "" {
 				continue

@@ -14,7 +14,7 @@ import (
 
 func TestList(t *testing.T) {
 	source, st := newThreeMemberCluster(), newStore(t)
-	for _, name := range []string{"prod/demo/b1", "prod/demo/b2", "x"} {
+	for _, name := range []backupformat.Name{"prod/demo/b1", "prod/demo/b2", "x"} {
 		mustSave(t, source, st, newSaveOptions(name))
 	}
 	validManifest, err := st.GetBytes(t.Context(), "x.json", 1<<20)
@@ -36,7 +36,7 @@ func TestList(t *testing.T) {
 	must(t, err)
 	var names []string
 	for _, e := range entries {
-		names = append(names, e.Name+":"+string(e.Problem))
+		names = append(names, string(e.Name)+":"+string(e.Problem))
 	}
 	slices.Sort(names[3:])
 	if got := strings.Join(names, " "); got != "x: prod/demo/b2: prod/demo/b1: b:BrokenManifest copy:BrokenManifest later:UnknownFormat" {
@@ -65,7 +65,7 @@ func TestCleanSeries(t *testing.T) {
 	source, st := newThreeMemberCluster(), newStore(t)
 	const uidSuffix = ".0a1b2c3d-0000-4000-8000-000000000009"
 	const series = backupformat.Series("prod/demo/nightly-")
-	for _, name := range []string{"prod/demo/nightly-202611280300" + uidSuffix, "prod/demo/by-hand", "prod/other/nightly-202611280300" + uidSuffix} {
+	for _, name := range []backupformat.Name{"prod/demo/nightly-202611280300" + uidSuffix, "prod/demo/by-hand", "prod/other/nightly-202611280300" + uidSuffix} {
 		mustSave(t, source, st, newSaveOptions(name))
 	}
 	for _, key := range []string{
@@ -97,7 +97,7 @@ func TestCleanSeries(t *testing.T) {
 // invalid. An unreachable store causes an error instead of missing backups.
 func TestMissing(t *testing.T) {
 	source, st := newThreeMemberCluster(), newStore(t)
-	names := []string{"a", "b", "c", "d", "e"}
+	names := []backupformat.Name{"a", "b", "c", "d", "e"}
 	for _, name := range names[:4] {
 		mustSave(t, source, st, newSaveOptions(name))
 	}
@@ -155,9 +155,9 @@ func TestDelete(t *testing.T) {
 // wrong name. The scenario is two Kubernetes clusters with the same resources and a shared store.
 func TestDeleteLeavesOthers(t *testing.T) {
 	source, st := newThreeMemberCluster(), newStore(t)
-	var names []string
+	var names []backupformat.Name
 	for _, uid := range []string{"u1", "u2"} {
-		o := newSaveOptions(backupformat.OwnedName("prod", "demo", "nightly-202601010300", uid))
+		o := newSaveOptions(backupformat.NewName("prod", "demo", "nightly-202601010300", uid))
 		o.Cluster.UID = "cluster of " + uid
 		mustSave(t, source, st, o)
 		names = append(names, o.Name)

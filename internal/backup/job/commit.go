@@ -16,14 +16,14 @@ import (
 // ReadManifest reads and validates the manifest of a backup. The error has reason NoBackup if the manifest does not
 // exist, UnknownFormat if it has another format version, BrokenManifest if it is invalid, and BadRequest if the name is
 // invalid. Other errors come from the store.
-func ReadManifest(ctx context.Context, st Store, name string) (backupformat.Manifest, error) {
-	if err := backupformat.CheckName(name); err != nil {
+func ReadManifest(ctx context.Context, st Store, name backupformat.Name) (backupformat.Manifest, error) {
+	if err := name.Validate(); err != nil {
 		return backupformat.Manifest{}, backupformat.BadRequest.Errorf("read the manifest: %w", err)
 	}
-	key := backupformat.ManifestName(name)
+	key := name.ManifestKey()
 	text, err := st.GetBytes(ctx, key, backupformat.MaxManifestSize)
 	if store.ReasonOf(err) == backupformat.NotFound {
-		return backupformat.Manifest{}, backupformat.NoBackup.Errorf("there is no backup %s", st.URL(name))
+		return backupformat.Manifest{}, backupformat.NoBackup.Errorf("there is no backup %s", st.URL(string(name)))
 	}
 	if err != nil {
 		return backupformat.Manifest{}, err
@@ -31,7 +31,7 @@ func ReadManifest(ctx context.Context, st Store, name string) (backupformat.Mani
 	m, err := backupformat.Decode(text)
 	if formatErr, ok := errors.AsType[backupformat.UnknownFormatError](err); ok {
 		return backupformat.Manifest{}, backupformat.UnknownFormat.Errorf("backup %s, written by %s, was left unchanged: %w",
-			st.URL(name), cmp.Or(formatErr.Release, "an unknown release"), formatErr)
+			st.URL(string(name)), cmp.Or(formatErr.Release, "an unknown release"), formatErr)
 	}
 	if err != nil {
 		return backupformat.Manifest{}, backupformat.BrokenManifest.Errorf("%s is invalid (%w)", st.URL(key), err)
@@ -67,7 +67,7 @@ func Commit(ctx context.Context, st Store, saved SaveResult, verification backup
 	if err := checkDataUnchanged(ctx, st, saved); err != nil {
 		return SaveResult{}, err
 	}
-	key := backupformat.ManifestName(m.Name)
+	key := m.Name.ManifestKey()
 	if err := st.PutBytes(ctx, key, true, text); err != nil && store.ReasonOf(err) != backupformat.ObjectExists {
 		return SaveResult{}, addContext(err, "commit %s", m.Name)
 	}
@@ -94,14 +94,14 @@ func checkOwnSignature(st Store, existing backupformat.Manifest, signer ed25519.
 		return nil
 	}
 	return backupformat.NotTrusted.Errorf("%s has a manifest that was not signed with this Job's key, "+
-		"so another Job or program has written it", st.URL(existing.Name))
+		"so another Job or program has written it", st.URL(string(existing.Name)))
 }
 
 // reuseCommitted returns the existing manifest if it describes the same backup as m, and a NameTaken error otherwise.
 func reuseCommitted(st Store, existing, m backupformat.Manifest, tag string) (SaveResult, error) {
 	if existing.Stored != m.Stored || existing.Cluster != m.Cluster {
 		return SaveResult{}, backupformat.NameTaken.Errorf("%s is another backup, of %s",
-			st.URL(m.Name), existing.CreatedAt.Format(time.RFC3339))
+			st.URL(string(m.Name)), existing.CreatedAt.Format(time.RFC3339))
 	}
 	return SaveResult{Manifest: existing, Tag: tag, Existing: true}, nil
 }

@@ -55,7 +55,7 @@ func TestDamage(t *testing.T) {
 			// Store the other backup's manifest under this name: first unchanged, then with a matching name field.
 			manifest := otherBackup.Manifest
 			for _, name := range []string{"other", "good"} {
-				manifest.Name = name
+				manifest.Name = backupformat.Name(name)
 				text, err := backupformat.Encode(manifest)
 				must(t, err)
 				must(t, st.PutBytes(t.Context(), "good.json", false, text))

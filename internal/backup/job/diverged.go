@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path"
 	"slices"
 
 	"github.com/quorate/quorate/internal/backup/archive"
@@ -14,7 +13,7 @@ import (
 )
 
 // findDiverged is archive.Index.FindDiverged for this store. Only an outage is an error, because an old object must not stop a recovery.
-func (r Reader) findDiverged(ctx context.Context, inv *Inventory) (_ map[string]*backupformat.Point, outage error) {
+func (r Reader) findDiverged(ctx context.Context, inv *Inventory) (_ map[backupformat.Name]*backupformat.Point, outage error) {
 	diverged := inv.Segments.FindDiverged(inv.Listing().Backups, func(name backupformat.SegmentName) archive.Header {
 		stored, err := r.readStored(ctx, name, archive.MaxStoredBytes)
 		if ReasonOf(err).IsOutage() {
@@ -26,7 +25,7 @@ func (r Reader) findDiverged(ctx context.Context, inv *Inventory) (_ map[string]
 }
 
 // withoutDiverged returns the backups that may be bases of the archive.
-func withoutDiverged(backups []backupformat.Manifest, diverged map[string]*backupformat.Point) []backupformat.Manifest {
+func withoutDiverged(backups []backupformat.Manifest, diverged map[backupformat.Name]*backupformat.Point) []backupformat.Manifest {
 	return slices.DeleteFunc(slices.Clone(backups), func(m backupformat.Manifest) bool { return diverged[m.Name] != nil })
 }
 
@@ -52,7 +51,7 @@ func (found view) selectBase(s backupformat.Selection) (candidate, error) {
 func (found view) findOtherHistory(base candidate) string {
 	for _, c := range found.backups {
 		if c.isDiverged() && !base.isDiverged() && c.problem == nil && c.Timeline.ID == base.Timeline.ID && c.CreatedAt.After(base.CreatedAt) {
-			return path.Base(c.Name)
+			return c.Name.Base()
 		}
 	}
 	return ""
@@ -73,7 +72,7 @@ func (e *historiesError) Error() string {
 	c := e.diverged
 	text := fmt.Sprintf("timeline %s has two histories, as after a volume was reverted. "+
 		"The archive has one until %s, and the backup %s (revision %d) has the other",
-		c.Timeline.ID, describeMoment(c.divergedFrom.Time, c.divergedFrom.Revision), path.Base(c.Name), c.Revision)
+		c.Timeline.ID, describeMoment(c.divergedFrom.Time, c.divergedFrom.Revision), c.Name.Base(), c.Revision)
 	if !e.hasBase {
 		text += ". No older backup of this timeline is left, so the archive cannot be restored"
 	}
@@ -83,7 +82,7 @@ func (e *historiesError) Error() string {
 // HistoriesOf returns the value of Result.Histories for an error.
 func HistoriesOf(err error) *backupformat.Point {
 	if e, ok := errors.AsType[*historiesError](err); ok {
-		return &backupformat.Point{Time: e.diverged.divergedFrom.Time, OtherHistory: path.Base(e.diverged.Name)}
+		return &backupformat.Point{Time: e.diverged.divergedFrom.Time, OtherHistory: e.diverged.Name.Base()}
 	}
 	return nil
 }
@@ -104,7 +103,7 @@ func (e *historiesError) withAdvice() error {
 
 // explainContradiction names both histories if only the merge has shown that its base is diverged.
 func explainContradiction(err error, base backupformat.Manifest, isBootstrap bool) error {
-	name := path.Base(base.Name)
+	name := base.Name.Base()
 	err = offerExclude(err, "selects the history of the archive, and storedName: "+name+" that of the backup", name)
 	return backupformat.Advise(err, cmp.Or(advice.BootstrapOtherHistory.If(isBootstrap), advice.RestoreOtherHistory))
 }

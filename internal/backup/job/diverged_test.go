@@ -42,7 +42,7 @@ func TestBackupWentBack(t *testing.T) {
 		t.Errorf("%d segments have expired in favor of a backup that is no base", got)
 	}
 
-	must(t, a.st.Delete(t.Context(), backupformat.ManifestName("prod/demo/b10")))
+	must(t, a.st.Delete(t.Context(), backupformat.Name("prod/demo/b10").ManifestKey()))
 	a.wantError(a.selector, "the archive cannot be restored", "the backup b17")
 }
 

@@ -174,7 +174,7 @@ func newStore(t *testing.T) *store.Store {
 	return s
 }
 
-func newSaveOptions(name string) SaveOptions {
+func newSaveOptions(name backupformat.Name) SaveOptions {
 	return SaveOptions{
 		Name: name, Cluster: backupformat.Cluster{Namespace: "prod", Name: "demo", UID: "u1"}, Stream: stream.Options{Compression: backupformat.CompressionZstd},
 		Backoff: time.Millisecond, ToolVersion: "v9",
@@ -213,7 +213,7 @@ type testSelection struct {
 	ScratchDir string
 }
 
-func byName(name string) testSelection {
+func byName(name backupformat.Name) testSelection {
 	return testSelection{Selection: backupformat.Selection{Name: name}}
 }
 func byFile(key string) testSelection {

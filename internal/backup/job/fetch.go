@@ -48,9 +48,9 @@ func (t Trust) checkTrusted(st Store, m backupformat.Manifest) error {
 	switch {
 	case t.Encrypted && m.Encryption == nil:
 		return backupformat.Advise(backupformat.NotTrusted.Errorf("%s is not encrypted, and its EtcdBackupStore requires that. "+
-			"It is older than the encryption, or somebody has put it there", st.URL(m.Name)), advice.AllowUnprotected)
+			"It is older than the encryption, or somebody has put it there", st.URL(string(m.Name))), advice.AllowUnprotected)
 	case len(t.SignedBy) > 0 && !slices.ContainsFunc(t.SignedBy, m.SignedBy):
-		return backupformat.Advise(backupformat.NotTrusted.Errorf("%s %s", st.URL(m.Name), unsignedCause), advice.TrustRotatedKey, advice.AllowUnprotected)
+		return backupformat.Advise(backupformat.NotTrusted.Errorf("%s %s", st.URL(string(m.Name)), unsignedCause), advice.TrustRotatedKey, advice.AllowUnprotected)
 	}
 	return nil
 }
@@ -147,7 +147,7 @@ func (r Reader) open(ctx context.Context, s selected) (_ *SnapshotReader, _ Fetc
 func openBackup(ctx context.Context, st Store, m backupformat.Manifest, identities stream.Identities) (*SnapshotReader, error) {
 	src, object, err := st.Get(ctx, m.DataKey())
 	if store.ReasonOf(err) == backupformat.NotFound {
-		return nil, backupformat.NoBackup.Errorf("backup %s has a manifest and no data: %s", st.URL(m.Name), deletedHint)
+		return nil, backupformat.NoBackup.Errorf("backup %s has a manifest and no data: %s", st.URL(string(m.Name)), deletedHint)
 	}
 	if err != nil {
 		return nil, err
@@ -175,16 +175,16 @@ func openFile(ctx context.Context, st Store, key string) (*SnapshotReader, Fetch
 
 // findManifest returns the manifest of the named backup, which meets the trust requirements. sha256 is the checksum that was
 // recorded for its database, or empty.
-func (r Reader) findManifest(ctx context.Context, name, sha256 string) (backupformat.Manifest, error) {
+func (r Reader) findManifest(ctx context.Context, name backupformat.Name, sha256 string) (backupformat.Manifest, error) {
 	m, err := ReadManifest(ctx, r.Store, name)
 	switch {
 	case sha256 != "" && ReasonOf(err) == backupformat.NoBackup: // The backup existed when its checksum was recorded.
-		return m, backupformat.NoBackup.Errorf("there is no backup %s: %s", r.Store.URL(name), deletedHint)
+		return m, backupformat.NoBackup.Errorf("there is no backup %s: %s", r.Store.URL(string(name)), deletedHint)
 	case err != nil:
 		return m, err
 	case sha256 != "" && m.Plain.SHA256 != sha256:
 		return m, backupformat.NotTrusted.Errorf("%s is not the backup that was made: its database has SHA-256 %s, and %s was recorded",
-			r.Store.URL(name), m.Plain.SHA256, sha256)
+			r.Store.URL(string(name)), m.Plain.SHA256, sha256)
 	}
 	return m, r.Trust.checkTrusted(r.Store, m)
 }

@@ -21,7 +21,7 @@ func (r Reader) Find(ctx context.Context, s backupformat.Selection) (backupforma
 	}
 	data, err := st.Stat(ctx, m.DataKey())
 	if store.ReasonOf(err) == backupformat.NotFound {
-		return m, backupformat.NoBackup.Errorf("backup %s has a manifest and no data", st.URL(m.Name))
+		return m, backupformat.NoBackup.Errorf("backup %s has a manifest and no data", st.URL(string(m.Name)))
 	}
 	if err != nil {
 		return m, err
@@ -30,12 +30,12 @@ func (r Reader) Find(ctx context.Context, s backupformat.Selection) (backupforma
 }
 
 // IsNameReused reports whether the store has a backup whose name differs from name only by the UID of its EtcdBackup.
-func IsNameReused(ctx context.Context, st Store, name string) (reused bool, _ error) {
-	uid := backupformat.OwnerUID(name)
+func IsNameReused(ctx context.Context, st Store, name backupformat.Name) (reused bool, _ error) {
+	uid := name.OwnerUID()
 	if uid == "" {
 		return false, nil
 	}
-	err := st.List(ctx, strings.TrimSuffix(name, uid), func(o store.Object) bool {
+	err := st.List(ctx, strings.TrimSuffix(string(name), uid), func(o store.Object) bool {
 		parsed := backupformat.ParseObject(o.Key)
 		reused = parsed.Kind == backupformat.KindManifest && parsed.Name != name
 		return !reused

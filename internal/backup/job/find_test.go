@@ -9,7 +9,7 @@ import (
 func TestFindReferencedBackup(t *testing.T) {
 	st := newStore(t)
 	m := mustSave(t, newThreeMemberCluster(), st, newSaveOptions("prod/demo/first.u1")).Manifest
-	find := func(name, sum string) error {
+	find := func(name backupformat.Name, sum string) error {
 		_, err := Reader{Store: st}.Find(t.Context(), backupformat.Selection{Name: name, SHA256: sum})
 		return err
 	}
@@ -26,7 +26,7 @@ func TestIsNameReused(t *testing.T) {
 	st := newStore(t)
 	mustSave(t, newThreeMemberCluster(), st, newSaveOptions("prod/demo/first.u1"))
 	for name, want := range map[string]bool{"prod/demo/first.u1": false, "prod/demo/first.u2": true, "prod/demo/fir.u2": false, "dev/demo/first.u2": false} {
-		if got, err := IsNameReused(t.Context(), st, name); got != want || err != nil {
+		if got, err := IsNameReused(t.Context(), st, backupformat.Name(name)); got != want || err != nil {
 			t.Errorf("%s: got %t, %v", name, got, err)
 		}
 	}

@@ -2,7 +2,6 @@ package job
 
 import (
 	"context"
-	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -71,7 +70,7 @@ func (inv *Inventory) readBackups(ctx context.Context, st Store, unread []string
 			inv.data[o.Key] = o
 		case backupformat.KindManifest:
 			c := candidate{Manifest: backupformat.Manifest{Name: parsed.Name}, storedAt: o.ModTime}
-			if slices.Contains(unread, path.Base(c.Name)) {
+			if slices.Contains(unread, c.Name.Base()) {
 				c.problem = errExcluded
 			} else if o.Size > backupformat.MaxManifestSize {
 				c.problem = backupformat.BrokenManifest.Errorf("%s is too large for a manifest", st.URL(o.Key))
@@ -116,7 +115,7 @@ func (inv *Inventory) narrow(dir string) *Inventory {
 	}
 	narrowed := &Inventory{
 		dir: dir, data: map[string]store.Object{},
-		backups:  slices.DeleteFunc(slices.Clone(inv.backups), func(c candidate) bool { return !strings.HasPrefix(c.Name, dir) }),
+		backups:  slices.DeleteFunc(slices.Clone(inv.backups), func(c candidate) bool { return !strings.HasPrefix(string(c.Name), dir) }),
 		Segments: inv.Segments.Filter(func(n backupformat.SegmentName) bool { return strings.HasPrefix(n.Namespace+"/"+n.Cluster+"/", dir) }),
 	}
 	for key, o := range inv.data {
@@ -200,7 +199,7 @@ func (r Reader) readView(ctx context.Context, dir string, exclude []string) (fou
 	}
 	found = view{exclude: exclude, manifests: len(inv.backups), hasData: len(inv.data) > 0}
 	found.stored = &Inventory{dir: dir, Segments: inv.Segments, backups: slices.DeleteFunc(slices.Clone(inv.backups), func(c candidate) bool {
-		return slices.Contains(exclude, path.Base(c.Name))
+		return slices.Contains(exclude, c.Name.Base())
 	})}
 	found.backups = slices.Clone(found.stored.backups)
 	found.segments = inv.Segments.Filter(func(n backupformat.SegmentName) bool {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"path"
 	"strings"
 	"sync"
 	"testing"
@@ -60,9 +59,11 @@ func TestInventoryReadsOnce(t *testing.T) {
 	a := newArchived(t)
 	m := a.saveBase(10, 2, 10)
 	a.putSegments(10, 15)
-	check := &backupformat.Check{Series: "prod/demo/", Expected: []string{m.Name}, CleanOlderThan: time.Hour, ExpireArchiveOf: "s", KeepArchiveFor: time.Hour}
+	check := &backupformat.Check{
+		Series: "prod/demo/", Expected: []backupformat.Name{m.Name}, CleanOlderThan: time.Hour, ExpireArchiveOf: "s", KeepArchiveFor: time.Hour,
+	}
 	for i := 1; i < backups; i++ {
-		m.Name, m.CreatedAt = fmt.Sprint("prod/demo/old", i), m.CreatedAt.Add(-time.Second)
+		m.Name, m.CreatedAt = backupformat.Name(fmt.Sprint("prod/demo/old", i)), m.CreatedAt.Add(-time.Second)
 		m.Sign(a.signer)
 		a.putManifest(0, m)
 		a.put(0, m.DataKey(), []byte("x"))
@@ -110,7 +111,7 @@ func TestUnreadableObject(t *testing.T) {
 	oldSegment, newSegment := a.newSegment(10, 15, 15).Name.Key(), a.newSegment(19, 25, 25).Name.Key()
 	for _, reason := range []backupformat.Reason{backupformat.ColdStorage, backupformat.AccessDenied, backupformat.Interrupted} {
 		for key, isNeeded := range map[string]bool{
-			old.Name + ".json": false, old.DataKey(): false, oldSegment: false, newest.Name + ".json": true, newest.DataKey(): true, newSegment: true,
+			old.Name.ManifestKey(): false, old.DataKey(): false, oldSegment: false, newest.Name.ManifestKey(): true, newest.DataKey(): true, newSegment: true,
 		} {
 			reader := a.selector.reader(&observedStore{Store: a.st, failing: map[string]backupformat.Reason{key: reason}}, a.ids)
 			if _, err := reader.Read(t.Context(), a.selector.Selection); (err != nil) != isNeeded || isNeeded && ReasonOf(err) != reason {
@@ -119,8 +120,8 @@ func TestUnreadableObject(t *testing.T) {
 		}
 	}
 
-	st := &observedStore{Store: a.st, failing: map[string]backupformat.Reason{old.Name + ".json": backupformat.ColdStorage}}
-	check := &backupformat.Check{Series: "prod/demo/", Expected: []string{old.Name}, CleanOlderThan: time.Nanosecond}
+	st := &observedStore{Store: a.st, failing: map[string]backupformat.Reason{old.Name.ManifestKey(): backupformat.ColdStorage}}
+	check := &backupformat.Check{Series: "prod/demo/", Expected: []backupformat.Name{old.Name}, CleanOlderThan: time.Nanosecond}
 	var result backupformat.Result
 	must(t, a.selector.reader(st, a.ids).Check(t.Context(), backupformat.Request{Selection: a.selector.Selection, Check: check}, nil, &result))
 	if result.Recovery.Problem != "" || len(result.Missing)+result.Cleaned > 0 {
@@ -132,9 +133,9 @@ func TestUnreadableObject(t *testing.T) {
 	_, err := drill.reader(st, a.ids).Read(t.Context(), drill.Selection)
 	must(t, err)
 
-	a.selector.Exclude, st = []string{path.Base(newest.Name)}, &observedStore{Store: a.st}
-	if _, err := a.selector.reader(st, a.ids).Read(t.Context(), a.selector.Selection); err != nil || st.requests[newest.Name+".json"] > 0 {
-		t.Errorf("the excluded manifest was read %d times: %v", st.requests[newest.Name+".json"], err)
+	a.selector.Exclude, st = []string{newest.Name.Base()}, &observedStore{Store: a.st}
+	if _, err := a.selector.reader(st, a.ids).Read(t.Context(), a.selector.Selection); err != nil || st.requests[newest.Name.ManifestKey()] > 0 {
+		t.Errorf("the excluded manifest was read %d times: %v", st.requests[newest.Name.ManifestKey()], err)
 	}
 }
 
@@ -144,7 +145,7 @@ func TestUnreadableOwnBackup(t *testing.T) {
 	own := h.save(2, forkAt(2, 0xa2, firstTimeline))
 	h.selector.Cluster = "other"
 	h.save(1, firstTimeline)
-	st := &observedStore{Store: h.st, failing: map[string]backupformat.Reason{own.Name + ".json": backupformat.ColdStorage}}
+	st := &observedStore{Store: h.st, failing: map[string]backupformat.Reason{own.Name.ManifestKey(): backupformat.ColdStorage}}
 	_, err := h.selector.reader(st, h.ids).Read(t.Context(), h.selector.Selection)
 	assertReason(t, err, backupformat.ColdStorage)
 }

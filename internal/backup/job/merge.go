@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"time"
@@ -146,7 +145,7 @@ func (r Reader) openMerged(ctx context.Context, s selected) (src *SnapshotReader
 	})
 	switch {
 	case errors.Is(err, archive.ErrBaseCompacted):
-		return nil, FetchResult{}, offerExclude(err, "starts from the backup before it", path.Base(base.Name))
+		return nil, FetchResult{}, offerExclude(err, "starts from the backup before it", base.Name.Base())
 	case errors.Is(err, archive.ErrOtherHistory):
 		return nil, FetchResult{}, explainContradiction(err, *base, s.NewCluster != "")
 	case err != nil:
@@ -154,7 +153,7 @@ func (r Reader) openMerged(ctx context.Context, s selected) (src *SnapshotReader
 	case s.SHA256 != "" && s.SHA256 != fetched.Plain.SHA256: // It is the checksum of the result, and not of the base.
 		_ = src.Close()
 		return nil, FetchResult{}, backupformat.NotTrusted.Errorf("%s or its archive has changed since it was verified: the result has SHA-256 %s, and had %s",
-			r.Store.URL(base.Name), fetched.Plain.SHA256, s.SHA256)
+			r.Store.URL(string(base.Name)), fetched.Plain.SHA256, s.SHA256)
 	}
 	return src, fetched, nil
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path"
 	"slices"
 	"time"
 
@@ -113,7 +112,7 @@ func endsBefore(s backupformat.Selection, m backupformat.Manifest) bool {
 
 // offerFallback reads older backups until one is intact, and adds to the cause which exclusion selects that one.
 func (r Reader) offerFallback(ctx context.Context, s selected, cause error) error {
-	for exclude := []string{path.Base(s.base.Name)}; len(exclude) <= maxUnusable; {
+	for exclude := []string{s.base.Name.Base()}; len(exclude) <= maxUnusable; {
 		found := s.found
 		found.backups = slices.DeleteFunc(found.backups.without(exclude), func(c candidate) bool { return c.fork != nil || c.isDiverged() })
 		found.givenUp = found.givenUp.without(exclude)
@@ -140,7 +139,7 @@ func (r Reader) offerFallback(ctx context.Context, s selected, cause error) erro
 		if err != nil && !ReasonOf(err).IsUnusableBackup() {
 			return offerExclude(fmt.Errorf("%w. Older backups were not checked (%s)", cause, ReasonOf(err)), "tries them", exclude...)
 		}
-		exclude = append(exclude, path.Base(next.Name))
+		exclude = append(exclude, next.Name.Base())
 	}
 	return backupformat.Advise(fmt.Errorf("%w. The %d backups before it cannot be restored either, and older ones were not checked", cause, maxUnusable),
 		advice.ChooseArchivedMoment)

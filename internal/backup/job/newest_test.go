@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path"
 	"regexp"
 	"strings"
 	"testing"
@@ -45,8 +44,8 @@ func newHistory(t *testing.T) *history {
 }
 
 func (h *history) save(hour int, record timeline.Record) backupformat.Manifest {
-	o := newSaveOptions(fmt.Sprintf("prod/%s/h%d", h.selector.Cluster, hour))
-	o.Cluster.UID, o.Identities, o.Stream.Recipients = o.Name, h.ids, h.recipients
+	o := newSaveOptions(backupformat.Name(fmt.Sprintf("prod/%s/h%d", h.selector.Cluster, hour)))
+	o.Cluster.UID, o.Identities, o.Stream.Recipients = string(o.Name), h.ids, h.recipients
 	m := mustSave(h.t, newThreeMemberCluster(), h.st, o).Manifest
 	m.CreatedAt, m.Timeline, m.Cluster.ID = atHour(hour), record, record.ID.String()
 	m.Sign(h.signer)
@@ -57,7 +56,7 @@ func (h *history) save(hour int, record timeline.Record) backupformat.Manifest {
 func (h *history) putManifest(hour int, m backupformat.Manifest) {
 	text, err := backupformat.Encode(m)
 	must(h.t, err)
-	h.put(hour, backupformat.ManifestName(m.Name), text)
+	h.put(hour, m.Name.ManifestKey(), text)
 }
 
 func (h *history) put(hour int, key string, content []byte) {
@@ -74,7 +73,7 @@ func (h *history) send(exclude ...string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return path.Base(fetched.Manifest.Name), nil
+	return fetched.Manifest.Name.Base(), nil
 }
 
 func (h *history) wantRestored(want string, exclude ...string) {
@@ -160,14 +159,16 @@ func TestUnusableNewestBackup(t *testing.T) {
 		reason backupformat.Reason
 		spoil  func(h *history, m manifest)
 	}{
-		"damaged":   {backupformat.Damaged, func(h *history, m manifest) { h.put(3, m.DataKey(), []byte("x")) }},
-		"no data":   {backupformat.NoBackup, func(h *history, m manifest) { must(h.t, h.st.Delete(h.t.Context(), m.DataKey())) }},
-		"broken":    {backupformat.BrokenManifest, func(h *history, m manifest) { h.put(3, m.Name+".json", []byte("{")) }},
-		"huge":      {backupformat.BrokenManifest, func(h *history, m manifest) { h.put(3, m.Name+".json", make([]byte, backupformat.MaxManifestSize+1)) }},
+		"damaged": {backupformat.Damaged, func(h *history, m manifest) { h.put(3, m.DataKey(), []byte("x")) }},
+		"no data": {backupformat.NoBackup, func(h *history, m manifest) { must(h.t, h.st.Delete(h.t.Context(), m.DataKey())) }},
+		"broken":  {backupformat.BrokenManifest, func(h *history, m manifest) { h.put(3, m.Name.ManifestKey(), []byte("{")) }},
+		"huge": {backupformat.BrokenManifest, func(h *history, m manifest) {
+			h.put(3, m.Name.ManifestKey(), make([]byte, backupformat.MaxManifestSize+1))
+		}},
 		"forged":    {backupformat.NotTrusted, func(h *history, m manifest) { m.Sign(backupformat.JobKey("forger")); h.putManifest(0, m) }},
 		"backdated": {backupformat.NotTrusted, func(h *history, m manifest) { m.CreatedAt = atHour(0); h.putManifest(3, m) }},
 		"wrong key": {backupformat.WrongKey, func(h *history, m manifest) {
-			must(h.t, errors.Join(h.st.Delete(h.t.Context(), m.Name+".json"), h.st.Delete(h.t.Context(), m.DataKey())))
+			must(h.t, errors.Join(h.st.Delete(h.t.Context(), m.Name.ManifestKey()), h.st.Delete(h.t.Context(), m.DataKey())))
 			rotated := *h
 			rotated.recipients, rotated.ids = newAgeKeyPair(h.t)
 			rotated.save(m.CreatedAt.Hour(), firstTimeline)
@@ -198,6 +199,6 @@ func TestStoreEmpty(t *testing.T) {
 	m := h.save(1, firstTimeline)
 	h.selector.At = atHour(0)
 	h.wantChoices(backupformat.NoBackup)
-	must(t, h.st.Delete(t.Context(), backupformat.ManifestName(m.Name)))
+	must(t, h.st.Delete(t.Context(), m.Name.ManifestKey()))
 	h.wantChoices(backupformat.NoBackup)
 }

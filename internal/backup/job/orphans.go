@@ -65,7 +65,7 @@ func (r Reader) readLookAlike(ctx context.Context, dir string, exclude []string)
 	var manifests []store.Object
 	err := r.Store.List(ctx, dir+"/", func(o store.Object) bool {
 		parsed := backupformat.ParseObject(o.Key)
-		if parsed.Kind == backupformat.KindManifest && path.Dir(parsed.Name) == dir && !slices.Contains(exclude, path.Base(parsed.Name)) {
+		if parsed.Kind == backupformat.KindManifest && parsed.Name.ClusterPath() == dir && !slices.Contains(exclude, parsed.Name.Base()) {
 			manifests = append(manifests, o)
 		}
 		return true

@@ -14,7 +14,7 @@ import (
 
 // copyManifest stores a manifest under another name and hour, with the signature of a key.
 func (h *history) copyManifest(m backupformat.Manifest, dir string, hour int, signer ed25519.PrivateKey) {
-	m.Name, m.CreatedAt = fmt.Sprintf("%s/h%d", dir, hour), atHour(hour)
+	m.Name, m.CreatedAt = backupformat.Name(fmt.Sprintf("%s/h%d", dir, hour)), atHour(hour)
 	m.Sign(signer)
 	h.putManifest(hour, m)
 }

@@ -16,7 +16,7 @@ func TestSavePhases(t *testing.T) {
 		slowStore := &faultyStore{
 			Store: newStore(t),
 			beforeWrite: func(call, key string) error {
-				if key == backupformat.ManifestName("b1") {
+				if key == backupformat.Name("b1").ManifestKey() {
 					<-time.After(7 * time.Second)
 				} else if call == "put" {
 					<-time.After(3 * time.Second)

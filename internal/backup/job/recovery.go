@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path"
 	"slices"
 
 	"github.com/quorate/quorate/internal/backup/archive"
@@ -36,7 +35,7 @@ func (r Reader) CheckRecovery(ctx context.Context, selection backupformat.Select
 	case s.File != "":
 		return r.checkFile(ctx, s.File)
 	case s.base.problem != nil:
-		err = offerExclude(s.base.problem, "skips it", path.Base(s.base.Name))
+		err = offerExclude(s.base.problem, "skips it", s.base.Name.Base())
 	default:
 		err = r.checkSample(ctx, s)
 	}
@@ -126,7 +125,7 @@ func compareWithNewest(s backupformat.Selection, selected candidate, newest *bac
 	if newest == nil || selected.TimelineID() == newest.TimelineID() && !selected.CreatedAt.Before(newest.CreatedAt) {
 		return nil
 	}
-	problem := fmt.Errorf("it selects %s instead of %s", selected.describe(), path.Base(newest.Name))
+	problem := fmt.Errorf("it selects %s instead of %s", selected.describe(), newest.Name.Base())
 	switch {
 	case endsBefore(s, *newest):
 		return backupformat.Advise(fmt.Errorf("%w, because spec.bootstrap.restore has at or revision", problem), advice.SelectOwnNewest)

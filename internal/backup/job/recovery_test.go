@@ -1,7 +1,6 @@
 package job
 
 import (
-	"path"
 	"reflect"
 	"slices"
 	"strings"
@@ -46,7 +45,7 @@ func TestCheckRecovery(t *testing.T) {
 			got, err := h.selector.reader(h.st, h.ids).CheckRecovery(t.Context(), h.selector.Selection, &newest)
 			must(t, err)
 			restored, _ := h.send(h.selector.Exclude...)
-			if _, selected := path.Split(got.Backup); selected != restored || (got.Problem == "") != (restored == "h4") || !strings.Contains(got.Problem, c.want) {
+			if selected := got.Backup.Base(); selected != restored || (got.Problem == "") != (restored == "h4") || !strings.Contains(got.Problem, c.want) {
 				t.Errorf("a recovery restores %q, and the check says %+v; want the problem %q", restored, got, c.want)
 			}
 		})
@@ -57,7 +56,7 @@ func TestCheckRecovery(t *testing.T) {
 func TestCheckRecoveryWithoutFault(t *testing.T) {
 	h := newHistory(t)
 	reader := h.selector.reader(h.st, stream.Identities{})
-	check := func(name, want string, newest *backupformat.Manifest) {
+	check := func(name string, want backupformat.Name, newest *backupformat.Manifest) {
 		if got, err := reader.CheckRecovery(t.Context(), h.selector.Selection, newest); err != nil || !reflect.DeepEqual(got, backupformat.Recovery{Backup: want}) {
 			t.Errorf("%s: got %+v, %v", name, got, err)
 		}

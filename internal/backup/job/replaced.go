@@ -51,7 +51,7 @@ func (r Reader) readOwnView(ctx context.Context, s backupformat.Selection, found
 		return view{}, nil
 	}
 	if newest, _ := own.backups.selectNewest(); isStoreError(newest.problem) { // It may be the cluster's newest data.
-		err = offerExclude(newest.problem, "gives up this cluster's own backup", path.Base(newest.Name))
+		err = offerExclude(newest.problem, "gives up this cluster's own backup", newest.Name.Base())
 	}
 	return own, err
 }

@@ -18,7 +18,7 @@ import (
 // SaveOptions configures Save.
 type SaveOptions struct {
 	// Name is the backup's name in the store.
-	Name string
+	Name backupformat.Name
 	// Cluster identifies the cluster to back up. If its ID is set, a cluster with another ID is rejected. Otherwise
 	// the ID is taken from the source member.
 	Cluster backupformat.Cluster
@@ -52,7 +52,7 @@ type SaveOptions struct {
 }
 
 func (o *SaveOptions) validateAndDefault() error {
-	if err := backupformat.CheckName(o.Name); err != nil {
+	if err := o.Name.Validate(); err != nil {
 		return backupformat.BadRequest.Errorf("save: %w", err)
 	}
 	if id := o.Timeline.ID; id != 0 && id.String() != o.Cluster.ID {
@@ -160,14 +160,14 @@ func findCompletedBackup(ctx context.Context, st Store, o SaveOptions) (SaveResu
 	}
 	if m.Cluster.UID != o.Cluster.UID || m.Cluster.Namespace != o.Cluster.Namespace || m.Cluster.Name != o.Cluster.Name {
 		return SaveResult{}, backupformat.NameTaken.Errorf("%s is a backup of cluster %s/%s with UID %s",
-			st.URL(o.Name), m.Cluster.Namespace, m.Cluster.Name, m.Cluster.UID)
+			st.URL(string(o.Name)), m.Cluster.Namespace, m.Cluster.Name, m.Cluster.UID)
 	}
 	if err := checkOwnSignature(st, m, o.Signer); err != nil {
 		return SaveResult{}, err
 	}
 	if o.Stream.Encrypted() && m.Encryption == nil {
 		return SaveResult{}, backupformat.NotTrusted.Errorf("%s has a manifest of a backup that is not encrypted, unlike this one, "+
-			"so another Job or program has written it", st.URL(o.Name))
+			"so another Job or program has written it", st.URL(string(o.Name)))
 	}
 	tag, err := verifyUpload(ctx, st, m, o, false) // another attempt may have written its own data since
 	if err != nil {
@@ -177,8 +177,8 @@ func findCompletedBackup(ctx context.Context, st Store, o SaveOptions) (SaveResu
 }
 
 // deleteUncommittedData removes the data objects of a backup that has no manifest.
-func deleteUncommittedData(ctx context.Context, st Store, name string) error {
-	for _, key := range backupformat.DataNames(name) {
+func deleteUncommittedData(ctx context.Context, st Store, name backupformat.Name) error {
+	for _, key := range name.DataKeys() {
 		_, err := st.Stat(ctx, key)
 		if store.ReasonOf(err) == backupformat.NotFound {
 			continue
@@ -188,9 +188,9 @@ func deleteUncommittedData(ctx context.Context, st Store, name string) error {
 		}
 		// Another Job may have committed a backup with this name in the meantime.
 		if _, err := ReadManifest(ctx, st, name); err == nil {
-			return backupformat.ObjectExists.Errorf("another Job has written %s meanwhile", st.URL(name))
+			return backupformat.ObjectExists.Errorf("another Job has written %s meanwhile", st.URL(string(name)))
 		} else if ReasonOf(err) != backupformat.NoBackup {
-			return backupformat.ObjectExists.Errorf("another Job has written %s meanwhile: %w", st.URL(name), err)
+			return backupformat.ObjectExists.Errorf("another Job has written %s meanwhile: %w", st.URL(string(name)), err)
 		}
 		if err := st.Delete(ctx, key); err != nil {
 			return addContext(err, "remove what an earlier attempt has left")

@@ -95,7 +95,7 @@ func TestSendCompressed(t *testing.T) {
 	source, st := newThreeMemberCluster(), newStore(t)
 	recipients, ids := newAgeKeyPair(t)
 	for _, compression := range []backupformat.Compression{backupformat.CompressionZstd, backupformat.CompressionNone} {
-		o := newSaveOptions(string(compression))
+		o := newSaveOptions(backupformat.Name(compression))
 		o.Stream, o.Identities = stream.Options{Compression: compression, Recipients: recipients}, ids
 		mustSave(t, source, st, o)
 		for _, allAccept := range []bool{true, false} {
@@ -203,7 +203,7 @@ func TestSendOfADeletedBackup(t *testing.T) {
 	mustSave(t, source, st, newSaveOptions("older"))
 	m := mustSave(t, source, st, newSaveOptions("good")).Manifest
 	selector := byName(m.Name).withSHA256(m.Plain.SHA256)
-	for _, key := range []string{m.DataKey(), backupformat.ManifestName(m.Name)} {
+	for _, key := range []string{m.DataKey(), m.Name.ManifestKey()} {
 		must(t, st.Delete(t.Context(), key))
 		v := &fakeVolume{name: "a"}
 		_, err := selector.reader(st, stream.Identities{}).Send(t.Context(), selector.Selection, []Target{v})

@@ -51,7 +51,7 @@ func (s site) names() (namespace, cluster string) {
 
 // backUp stores a backup that is named after its hour.
 func (s site) backUp(hour int) backupformat.Manifest {
-	o := newSaveOptions(fmt.Sprintf("%sh%d", s.dir, hour))
+	o := newSaveOptions(backupformat.Name(fmt.Sprintf("%sh%d", s.dir, hour)))
 	o.Cluster.Namespace, o.Cluster.Name = s.names()
 	o.Identities, o.Stream.Recipients = s.ids, s.recipients
 

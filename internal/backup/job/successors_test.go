@@ -81,7 +81,7 @@ func TestSuccessors(t *testing.T) {
 		}, nil},
 		"unreadable objects": {func(a site) {
 			for _, later := range []site{a.bootstrapAt(2, 2, own), a.moveTo(3, moved)} {
-				a.put(3, backupformat.ManifestName(later.backUp(3).Name), []byte("{"))
+				a.put(3, later.backUp(3).Name.ManifestKey(), []byte("{"))
 				a.put(3, later.archive(3, 0).Key(), []byte("x"))
 			}
 		}, nil},

@@ -40,7 +40,7 @@ func TestTrust(t *testing.T) {
 		},
 	} {
 		fetched, err := c.selector.reader(st, ids).Read(t.Context(), c.selector.Selection)
-		if (err == nil) != (c.want != "") || err == nil && fetched.Manifest.Name != c.want {
+		if (err == nil) != (c.want != "") || err == nil && string(fetched.Manifest.Name) != c.want {
 			t.Errorf("%s: %+v, %v", name, fetched.Manifest, err)
 		}
 	}

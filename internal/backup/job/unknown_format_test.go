@@ -32,7 +32,7 @@ func TestUnknownFormat(t *testing.T) {
 			options := newSaveOptions(futureBackup)
 			options.SnapshotPath = filepath.Join(t.TempDir(), "snapshot.db")
 			draft := mustSave(t, source, st, options)
-			must(t, st.PutBytes(ctx, backupformat.ManifestName(futureBackup), true, []byte(manifest)))
+			must(t, st.PutBytes(ctx, backupformat.Name(futureBackup).ManifestKey(), true, []byte(manifest)))
 			guarded := &faultyStore{Store: st, beforeWrite: func(call, key string) error {
 				t.Errorf("unexpected %s of %s", call, key)
 				return nil
@@ -45,7 +45,7 @@ func TestUnknownFormat(t *testing.T) {
 			_, errs["save"] = Save(ctx, source, guarded, newSaveOptions(futureBackup))
 			_, errs["commit"] = Commit(ctx, guarded, draft, backupformat.VerificationRestore)
 
-			check := &backupformat.Check{Expected: []string{futureBackup}, CleanOlderThan: time.Nanosecond}
+			check := &backupformat.Check{Expected: []backupformat.Name{futureBackup}, CleanOlderThan: time.Nanosecond}
 			if r := runCheck(t, guarded, backupformat.Request{Check: check}); r.UnknownFormat != 1 || len(r.Missing)+r.Cleaned > 0 {
 				t.Errorf("the check returned %+v", r)
 			}
@@ -68,7 +68,7 @@ func TestUnknownFormatMayBeNewest(t *testing.T) {
 	st := newStore(t)
 	mustSave(t, newThreeMemberCluster(), st, newSaveOptions(readableBackup))
 	for name, wantRejected := range map[string]bool{futureBackup: true, "prod/demo/by-hand": true, "prod/other/future.u2": false, "dev/demo/future.u2": false} {
-		key := backupformat.ManifestName(name)
+		key := backupformat.Name(name).ManifestKey()
 		must(t, st.PutBytes(t.Context(), key, true, []byte(`{"formatVersion": 2}`)))
 		_, err := demoSelector.reader(st, stream.Identities{}).Read(t.Context(), demoSelector.Selection)
 		if wantRejected && ReasonOf(err) != backupformat.UnknownFormat || !wantRejected && err != nil {
@@ -87,7 +87,7 @@ func TestUnknownFormatMayBeNewest(t *testing.T) {
 func TestUnknownFormatNamesRelease(t *testing.T) {
 	for toolVersion, want := range map[string]string{`"v0.9.1"`: "v0.9.1,", `"v0.9.1 from evil.example"`: "an unknown", `{"major": 1}`: "an unknown"} {
 		st := newStore(t)
-		must(t, st.PutBytes(t.Context(), backupformat.ManifestName(futureBackup), true, []byte(`{"formatVersion": 2, "toolVersion": `+toolVersion+`}`)))
+		must(t, st.PutBytes(t.Context(), backupformat.Name(futureBackup).ManifestKey(), true, []byte(`{"formatVersion": 2, "toolVersion": `+toolVersion+`}`)))
 		if _, err := (Reader{Store: st}).Read(t.Context(), demoSelector.Selection); !strings.Contains(fmt.Sprint(err), "written by "+want) {
 			t.Errorf("%s: %v", toolVersion, err)
 		}

@@ -3,7 +3,6 @@ package job
 import (
 	"context"
 	"errors"
-	"path"
 	"slices"
 
 	"github.com/quorate/quorate/internal/backup/archive"
@@ -16,7 +15,7 @@ func (r Reader) verifyArchive(ctx context.Context, base candidate, exclude []str
 	if r.Trust.checkTrusted(r.Store, base.Manifest) != nil {
 		return 0, nil // A backup from before the store's protection is no base.
 	}
-	found, err := r.readView(ctx, path.Dir(base.Name)+"/", exclude)
+	found, err := r.readView(ctx, base.Name.Dir(), exclude)
 	if err != nil {
 		return 0, err
 	}
@@ -53,7 +52,7 @@ func (r Reader) verifyArchive(ctx context.Context, base candidate, exclude []str
 	case got != want:
 		return 0, &archiveError{backupformat.Damaged.Errorf("it leads from %s to other keys than %s has at revision %d, "+
 			"so a moment between the two may be restored wrongly",
-			path.Base(previous.Name), path.Base(base.Name), base.Revision)}
+			previous.Name.Base(), base.Name.Base(), base.Revision)}
 	}
 	return len(later) + len(between), nil
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"path"
 	"slices"
 	"sync"
 	"time"
@@ -63,7 +62,7 @@ func (inv *Inventory) withoutExcludedOfOthers(q backupformat.Witness) *Inventory
 	}
 
 	isExcluded := func(c candidate) bool {
-		return c.TimelineID() != q.Timeline && slices.Contains(q.Exclude, path.Base(c.Name))
+		return c.TimelineID() != q.Timeline && slices.Contains(q.Exclude, c.Name.Base())
 	}
 	narrowed := *inv
 	narrowed.backups = slices.DeleteFunc(slices.Clone(inv.backups), isExcluded)
@@ -80,7 +79,7 @@ func (r Reader) findHighestRevision(ctx context.Context, inv *Inventory, q backu
 		isOwn := c.problem == nil && c.TimelineID() == q.Timeline && r.Trust.checkTrusted(r.Store, c.Manifest) == nil
 		// The end counts, because a backup that began while clients were kept out may have waited for them to be admitted.
 		isLate := !q.Before.IsZero() && c.CreatedAt.Add(time.Duration(c.DurationMillis)*time.Millisecond).After(q.Before)
-		isExcluded := slices.Contains(q.Exclude, path.Base(c.Name))
+		isExcluded := slices.Contains(q.Exclude, c.Name.Base())
 		if isOwn && !isLate && !isExcluded && c.Revision > base.Revision {
 			base.Revision, base.CreatedAt = c.Revision, c.CreatedAt
 		}

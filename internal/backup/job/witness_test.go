@@ -3,7 +3,6 @@ package job
 import (
 	"context"
 	"io"
-	"path"
 	"strings"
 	"testing"
 	"time"
@@ -56,7 +55,7 @@ func TestWitnessRevision(t *testing.T) {
 		"an untrusted backup":  {func(a archived, _ *question) { a.withOtherSigner().saveBase(40, 1, 40) }, 30},
 		"an untrusted segment": {func(a archived, _ *question) { a.withOtherSigner().putSegments(30, 40) }, 30},
 
-		"an excluded backup": {func(a archived, q *question) { q.Exclude = []string{path.Base(a.saveBase(40, 1, 40).Name)} }, 30},
+		"an excluded backup": {func(a archived, q *question) { q.Exclude = []string{a.saveBase(40, 1, 40).Name.Base()} }, 30},
 		"an excluded segment ends the archive": {func(a archived, q *question) {
 			a.putSegments(30, 40, 50)
 			q.Exclude = []string{a.newSegment(30, 40, 40).Name.Base()}
@@ -119,7 +118,7 @@ func TestWitnessReadsFewSegments(t *testing.T) {
 func TestWitnessSuccessor(t *testing.T) {
 	a := newHistory(t).startSite("prod/demo/", 1).run(1)
 	b := a.bootstrapAt(2, 2, a.dir).run(3)
-	onlyBackup := path.Base(b.bootstrapAt(4, 3, a.dir).backUp(5).Name)
+	onlyBackup := b.bootstrapAt(4, 3, a.dir).backUp(5).Name.Base()
 
 	for _, c := range []struct {
 		exclude []string

@@ -31,7 +31,7 @@ func (c *Client) ReadCatalog(ctx context.Context, dir string) ([]backupformat.Ca
 			*text = bounds.SanitizeText(*text)
 		}
 	}
-	if slices.ContainsFunc(entries, func(e backupformat.CatalogEntry) bool { return backupformat.CheckName(e.Name) != nil }) {
+	if slices.ContainsFunc(entries, func(e backupformat.CatalogEntry) bool { return e.Name.Validate() != nil }) {
 		return nil, errInvalid
 	}
 	return entries, err
@@ -41,7 +41,7 @@ func (c *Client) ReadCatalog(ctx context.Context, dir string) ([]backupformat.Ca
 func (c *Client) Select(ctx context.Context, selection backupformat.Selection) (backupformat.Recovery, error) {
 	r, err := call[backupformat.Recovery](ctx, c, PathSelect, selection, nil)
 	words := strings.FieldsFunc(bounds.Truncate(r.Problem, maxProblemBytes), func(r rune) bool { return !strconv.IsPrint(r) })
-	r.Backup, r.Problem = bounds.SanitizeText(r.Backup), strings.Join(words, " ")
+	r.Backup, r.Problem = backupformat.Name(bounds.SanitizeText(string(r.Backup))), strings.Join(words, " ")
 	if r.Point != nil {
 		r.Point.OtherHistory = bounds.SanitizeText(r.Point.OtherHistory)
 	}

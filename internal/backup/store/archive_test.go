@@ -85,7 +85,7 @@ func (a *archiveFixture) command(ctx context.Context, r backupformat.Request) *e
 func (a *archiveFixture) save(name string) {
 	a.t.Helper()
 	r := a.NewSaveRequest()
-	r.Selection.Name = name
+	r.Selection.Name = backupformat.Name(name)
 	a.run(r)
 }
 

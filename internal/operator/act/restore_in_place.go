@@ -49,7 +49,7 @@ func (a *Actor) beginRestore(ctx context.Context, s *Scope, step action.BeginRes
 		LastRevision: a.fetchHighestRevision(ctx, s), StartTime: a.statusTime(),
 	}
 	if s.RestoreFrom != nil && s.Restore != nil && s.Restore.UID == restore.UID {
-		record.Backup, record.SHA256, record.OriginUnchecked = s.RestoreFrom.Name, s.RestoreFrom.SHA256, s.RestoreFrom.OriginUnchecked
+		record.Backup, record.SHA256, record.OriginUnchecked = string(s.RestoreFrom.Name), s.RestoreFrom.SHA256, s.RestoreFrom.OriginUnchecked
 		record.Reached = s.RestoreFrom.Reached
 	}
 	if superseded, err := a.findFormerPVC(ctx, s, step, record.Source); err != nil {

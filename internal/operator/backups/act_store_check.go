@@ -13,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
@@ -42,7 +43,7 @@ func (a Actor) checkStore(ctx context.Context, s *ScheduleScope) error {
 }
 
 // expectedBackupNames returns the names, within the store, of the newest backups that should exist there.
-func expectedBackupNames(s *ScheduleScope) []string {
+func expectedBackupNames(s *ScheduleScope) []backupformat.Name {
 	var backups []*v1alpha1.EtcdBackup
 	for _, b := range s.Backups {
 		complete := meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
@@ -53,7 +54,7 @@ func expectedBackupNames(s *ScheduleScope) []string {
 	slices.SortFunc(backups, func(a, b *v1alpha1.EtcdBackup) int {
 		return cmp.Or(b.CreationTimestamp.Compare(a.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 	})
-	var names []string
+	var names []backupformat.Name
 	for _, b := range backups[:min(len(backups), maxExpectedBackups)] {
 		names = append(names, resource.BackupName(b))
 	}

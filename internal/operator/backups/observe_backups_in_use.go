@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 	"time"
@@ -92,7 +91,7 @@ func (r pendingRestore) mayRead(b *v1alpha1.EtcdBackup) bool {
 	case from.ClaimName == "" && r.storeURL != b.Status.StoreURL:
 		return false
 	case from.StoredName != "":
-		return from.StoredName == path.Base(resource.BackupName(b))
+		return from.StoredName == resource.BackupName(b).Base()
 	case from.File != "":
 		return strings.Contains(from.File, b.Name)
 	default:

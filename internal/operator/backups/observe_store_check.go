@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"math"
-	"path"
 	"slices"
 	"strings"
 	"time"
@@ -80,7 +79,7 @@ func (s *ScheduleResult) addCheckFindings(owner *v1alpha1.EtcdBackupSchedule, r 
 	s.Checked.UnreadableBackups = int32(min(max(r.Unreadable, 0), math.MaxInt32))
 	if scope := job.Annotations[resource.AnnotationRecoveryScope]; scope != "" && r.Recovery != nil {
 		const maxNameBytes, maxProblemBytes = 512, 2048 // the limits of the schema
-		_, name := path.Split(r.Recovery.Backup)
+		name := r.Recovery.Backup.Base()
 		s.Checked.Recovery = &v1alpha1.RecoveryCheck{
 			Scope: scope, Backup: bounds.Truncate(name, maxNameBytes), Problem: bounds.Truncate(backuppod.WithStoreURL(job, r.Recovery.Problem), maxProblemBytes),
 		}

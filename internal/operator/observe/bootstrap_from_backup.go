@@ -74,7 +74,7 @@ func (req backupRequest) isInProgress() bool {
 
 // hasVerifiedOtherBackup reports whether the restore verified a different backup than b, under the same EtcdBackup name.
 func (req backupRequest) hasVerifiedOtherBackup(b *v1alpha1.EtcdBackup) bool {
-	verified := req.cluster.Status.Record.Restore.Backup
+	verified := backupformat.Name(req.cluster.Status.Record.Restore.Backup)
 	return verified != "" && verified != resource.BackupName(b)
 }
 
@@ -230,7 +230,7 @@ func describeBackupLocation(from resource.RestoreFrom) string {
 	url := strings.TrimSuffix(from.Store.URL, "/")
 	switch {
 	case from.Name != "":
-		return url + "/" + from.Name
+		return url + "/" + string(from.Name)
 	case from.File != "":
 		return url + "/" + from.File
 	}

@@ -157,7 +157,7 @@ func TestRestoreTakesOnlyWhatItVerified(t *testing.T) {
 	first, verified := newCompleteBackup("b1", "aaa")
 	jobObjects := newCompletedJob(r, resource.VerificationJobName(r.Name), verified)
 	stopped := newCluster(func(c *v1alpha1.EtcdCluster) {
-		c.Status.Record.Restore = &v1alpha1.RestoreRecord{UID: "u1", Backup: verified.Name, SHA256: "aaa"}
+		c.Status.Record.Restore = &v1alpha1.RestoreRecord{UID: "u1", Backup: string(verified.Name), SHA256: "aaa"}
 	})
 	for _, c := range []*v1alpha1.EtcdCluster{newCluster(setFormed), stopped} {
 		got, from := mustObserveRestore(t, c, r, append(jobObjects, first)...)

@@ -126,7 +126,7 @@ func pinVerifiedBackup(from *resource.RestoreFrom, record *v1alpha1.RestoreRecor
 	switch {
 	case from == nil || from.Name != "":
 	case record != nil && record.UID == uid && (record.Backup != "" || record.SHA256 != ""):
-		from.Name, from.SHA256 = record.Backup, record.SHA256
+		from.Name, from.SHA256 = backupformat.Name(record.Backup), record.SHA256
 		from.Reached, from.Point = record.Reached, toMergePoint(record.Reached)
 	case verified != nil:
 		from.Name, from.SHA256 = verified.Manifest.Name, sha256

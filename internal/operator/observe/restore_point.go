@@ -37,8 +37,8 @@ func toMergePoint(reached *v1alpha1.RestorePoint) *backupformat.Point {
 }
 
 // describeSelectedBackup is describeBackupLocation once a Job has selected the backup with this name, and from.Reached is set.
-func describeSelectedBackup(from resource.RestoreFrom, name string) string {
-	location, p := strings.TrimSuffix(from.Store.URL, "/")+"/"+name, from.Reached
+func describeSelectedBackup(from resource.RestoreFrom, name backupformat.Name) string {
+	location, p := strings.TrimSuffix(from.Store.URL, "/")+"/"+string(name), from.Reached
 	at := backupformat.FormatMoment(p.Time.Time)
 	switch {
 	case p.FromArchive:

@@ -39,9 +39,9 @@ func EraseJobName(backup string) string { return backup + "-delete" }
 
 // BackupName returns the path of a backup relative to its store's URL. status.location takes precedence over the name
 // derived from the UID, because an EtcdBackup that is recreated with its status has a new UID.
-func BackupName(b *v1alpha1.EtcdBackup) string {
+func BackupName(b *v1alpha1.EtcdBackup) backupformat.Name {
 	if name, ok := strings.CutPrefix(b.Status.Location, storeURL(b)); ok {
-		return name
+		return backupformat.Name(name)
 	}
 	if ref, ok := InheritedBackup(b); ok {
 		return ref.Name
@@ -108,7 +108,7 @@ func jobKeyEnv(b *v1alpha1.EtcdBackup, store v1alpha1.EtcdBackupStoreSpec) []cor
 func EraseJob(b *v1alpha1.EtcdBackup, in JobInputs) *batchv1.Job {
 	owner := string(b.UID)
 	if ref, ok := InheritedBackup(b); ok {
-		owner = backupformat.OwnerUID(ref.Name)
+		owner = ref.Name.OwnerUID()
 	}
 	return in.newJob(backupOwner(b), EraseJobName(b.Name), b.Spec.Job, backupformat.Request{
 		Timeout: backupJobTimeout(b), Selection: backupformat.Selection{Name: BackupName(b)}, Delete: &backupformat.Delete{OwnerUID: owner},
@@ -138,5 +138,5 @@ func BackupLocation(b *v1alpha1.EtcdBackup, store *v1alpha1.EtcdBackupStore, m *
 	if m != nil && m.Name != "" {
 		name = m.Name
 	}
-	return strings.TrimPrefix(cmp.Or(b.Status.StoreURL, storeref.URL(store))+"/"+name, "/")
+	return strings.TrimPrefix(cmp.Or(b.Status.StoreURL, storeref.URL(store))+"/"+string(name), "/")
 }

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -71,7 +72,7 @@ func TestGoldenStoreCheck(t *testing.T) {
 	s3.Store = v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket/prefix", SecretName: "s3", Region: "eu"}
 	full.Spec.Template.Timeout = &v1alpha1.Duration{Duration: 20 * time.Hour}
 	names := []string{"nightly-202611280300", "nightly-202611270300"}
-	job := resource.StoreCheckJob(full, resource.StoreCheckRequest{NamePrefix: "nightly-", ExpectedBackups: []string{
+	job := resource.StoreCheckJob(full, resource.StoreCheckRequest{NamePrefix: "nightly-", ExpectedBackups: []backupformat.Name{
 		"prod/demo/nightly-202611280300.0a1b2c3d-0000-4000-8000-000000000009", "prod/demo/nightly-202611270300", // The second name has no UID.
 	}, Cluster: cluster, Scope: "s", RecoveryScope: "r"}, s3)
 	checkGolden(t, "check", []client.Object{resource.StoreCheckJob(minimal, resource.StoreCheckRequest{NamePrefix: "nightly-"}, images), job})
@@ -122,7 +123,7 @@ func TestBackupName(t *testing.T) {
 	for location, want := range map[string]string{
 		"": "prod/demo/nightly.u1", "s3://bucket/etcd/prod/demo/nightly": "prod/demo/nightly", "s3://other/prod/demo/nightly": "prod/demo/nightly.u1",
 	} {
-		if b.Status.Location = location; resource.BackupName(b) != want {
+		if b.Status.Location = location; string(resource.BackupName(b)) != want {
 			t.Errorf("status.location %q: got name %s", location, resource.BackupName(b))
 		}
 	}

@@ -1,7 +1,6 @@
 package resource
 
 import (
-	"path"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -14,8 +13,8 @@ import (
 // findInterval is both the deadline of a Job that looks for a backup, and the time until a failed one is repeated.
 const findInterval = 5 * time.Minute
 
-func ownedName(b *v1alpha1.EtcdBackup) string {
-	return backupformat.OwnedName(b.Namespace, b.Spec.SourceName(), b.Name, string(b.UID))
+func ownedName(b *v1alpha1.EtcdBackup) backupformat.Name {
+	return backupformat.NewName(b.Namespace, b.Spec.SourceName(), b.Name, string(b.UID))
 }
 
 // InheritedBackup reports whether b stands for a backup that another object has made, as after a restore of the
@@ -23,13 +22,13 @@ func ownedName(b *v1alpha1.EtcdBackup) string {
 func InheritedBackup(b *v1alpha1.EtcdBackup) (backupformat.Reference, bool) {
 	text := b.Annotations[v1alpha1.AnnotationStoredAs]
 	ref := backupformat.ParseReference(text)
-	hasOwnData := b.Status.Record.JobUID != "" && (b.Status.Location == "" || b.Status.Location == storeURL(b)+ownedName(b))
+	hasOwnData := b.Status.Record.JobUID != "" && (b.Status.Location == "" || b.Status.Location == storeURL(b)+string(ownedName(b)))
 	return ref, text != "" && ref.Name != ownedName(b) && !hasOwnData
 }
 
 // IsAdoptable reports whether a backup is stored under the EtcdBackup's own namespace and cluster.
 func IsAdoptable(b *v1alpha1.EtcdBackup) bool {
-	return path.Dir(BackupName(b)) == path.Dir(ownedName(b))
+	return BackupName(b).Dir() == ownedName(b).Dir()
 }
 
 // StoredAs returns the desired value of the annotation that preserves the meaning of b if its status and UID are lost.

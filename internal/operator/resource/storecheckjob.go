@@ -37,7 +37,7 @@ type StoreCheckRequest struct {
 	// NamePrefix is the common prefix of the names of the schedule's backups.
 	NamePrefix string
 	// ExpectedBackups lists the backups that should be in the store, as named by BackupName.
-	ExpectedBackups []string
+	ExpectedBackups []backupformat.Name
 	// Cluster is nil for an external etcd.
 	Cluster *v1alpha1.EtcdCluster
 	// Scope identifies the inputs of the check. If RecoveryScope is not empty, the Job also selects a backup as the bootstrap of Cluster would.
@@ -69,7 +69,7 @@ func StoreCheckJob(s *v1alpha1.EtcdBackupSchedule, r StoreCheckRequest, in JobIn
 // ExpectedBackups returns the names of the EtcdBackups that a store check Job expects, in the order of its request.
 func ExpectedBackups(job *batchv1.Job) (names []string) {
 	for _, name := range ptr.Deref(backuppod.RequestOf(job).Check, backupformat.Check{}).Expected {
-		names = append(names, backupformat.OwnerName(name))
+		names = append(names, name.Owner())
 	}
 	return names
 }

@@ -7,7 +7,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -38,10 +37,10 @@ func NewStore(name string) *v1alpha1.EtcdBackupStore {
 }
 
 // NewBackup returns a complete EtcdBackup whose data is in NewStore(store), under the name NAMESPACE/CLUSTER/NAME.UID.
-func NewBackup(store, storedName string) *v1alpha1.EtcdBackup {
+func NewBackup(store string, storedName backupformat.Name) *v1alpha1.EtcdBackup {
 	b := &v1alpha1.EtcdBackup{}
-	b.Name, b.Spec.ClusterName = backupformat.OwnerName(storedName), path.Base(path.Dir(storedName))
-	b.Status.StoreName, b.Status.StoreURL, b.Status.Location = store, "s3://"+store, "s3://"+store+"/"+storedName
+	b.Name, b.Spec.ClusterName = storedName.Owner(), storedName.Cluster()
+	b.Status.StoreName, b.Status.StoreURL, b.Status.Location = store, "s3://"+store, "s3://"+store+"/"+string(storedName)
 	b.Status.Conditions = []metav1.Condition{NewCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "It is verified.")}
 	return b
 }
@@ -98,7 +97,7 @@ func (c *Catalogs) answer(w http.ResponseWriter, r *http.Request, entries []back
 	switch r.URL.Path {
 	case query.PathCatalog:
 		dir := strings.Trim(string(request.Query), `"`)
-		answer = slices.DeleteFunc(slices.Clone(entries), func(e backupformat.CatalogEntry) bool { return !strings.HasPrefix(e.Name, dir) })
+		answer = slices.DeleteFunc(slices.Clone(entries), func(e backupformat.CatalogEntry) bool { return !strings.HasPrefix(string(e.Name), dir) })
 	case query.PathLookAlikes:
 		answer = c.Result.LookAlikes
 	case query.PathSelect, query.PathSnapshot:

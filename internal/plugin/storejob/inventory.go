@@ -138,7 +138,7 @@ func IsDeleting(b *v1alpha1.EtcdBackup) bool {
 // include neither size nor protection.
 func EntryOf(b *v1alpha1.EtcdBackup) backupformat.CatalogEntry {
 	return backupformat.CatalogEntry{
-		Name: strings.TrimPrefix(b.Status.Location, b.Status.StoreURL+"/"), CreatedAt: cmp.Or(b.Status.StartTime, &b.CreationTimestamp).Time,
+		Name: backupformat.Name(strings.TrimPrefix(b.Status.Location, b.Status.StoreURL+"/")), CreatedAt: cmp.Or(b.Status.StartTime, &b.CreationTimestamp).Time,
 		Revision: b.Status.Revision, SHA256: b.Status.SHA256,
 	}
 }

@@ -3,7 +3,6 @@ package storejob
 import (
 	"context"
 	"fmt"
-	"path"
 	"strings"
 	"time"
 
@@ -52,7 +51,7 @@ func (r *Request) parseFrom(namespace string) (string, error) {
 	switch slashes := strings.Count(r.From, "/"); {
 	case r.From == "":
 		return "", nil
-	case slashes > 1 || backupformat.CheckName(r.From) != nil:
+	case slashes > 1 || backupformat.Name(r.From).Validate() != nil:
 		return "", exit.UsageErrorf("--from %q is neither CLUSTER nor NAMESPACE/CLUSTER", r.From)
 	case slashes == 0:
 		return namespace + "/" + r.From + "/", nil
@@ -85,13 +84,13 @@ type Selected struct {
 }
 
 // ShortName returns the name of the backup without directory and UID.
-func (s *Selected) ShortName() string { return backupformat.OwnerName(s.Name) }
+func (s *Selected) ShortName() string { return s.Name.Owner() }
 
 // Describe returns the age, revision and origin of the state as a noun phrase. It says so if the state is older than the requested moment.
 func (s *Selected) Describe(now time.Time) string {
 	switch p := s.Point; {
 	case p != nil:
-		return fmt.Sprintf("the state of %s at %s (%s ago, revision %d), from the backup %s and the archive in EtcdBackupStore %s", path.Dir(s.Name),
+		return fmt.Sprintf("the state of %s at %s (%s ago, revision %d), from the backup %s and the archive in EtcdBackupStore %s", s.Name.ClusterPath(),
 			backupformat.FormatMoment(p.Time), duration.HumanDuration(max(0, now.Sub(p.Time))), p.Revision, s.ShortName(), s.Settings.Store.Name)
 	case !s.moment.At.IsZero():
 		return fmt.Sprintf("%s. There is no archive, so this is only the newest backup until %s, and lacks the writes of the last %s before then",
@@ -102,7 +101,7 @@ func (s *Selected) Describe(now time.Time) string {
 
 func (s *Selected) describeBackup(now time.Time) string {
 	return fmt.Sprintf("%s (%s old, from %s, revision %d) of %s in EtcdBackupStore %s", s.ShortName(),
-		duration.HumanDuration(max(0, now.Sub(s.CreatedAt))), s.CreatedAt.UTC().Format(time.RFC3339), s.Revision, path.Dir(s.Name), s.Settings.Store.Name)
+		duration.HumanDuration(max(0, now.Sub(s.CreatedAt))), s.CreatedAt.UTC().Format(time.RFC3339), s.Revision, s.Name.ClusterPath(), s.Settings.Store.Name)
 }
 
 // BackupSelector returns a source that selects exactly this state, for any cluster in the namespace, however the archive grows.
@@ -114,13 +113,13 @@ func (s *Selected) BackupSelector() *v1alpha1.BackupSelector {
 	}
 	switch source.StoreName = s.Settings.Store.Name; {
 	case s.Point == nil:
-		source.StoredName = path.Base(s.Name)
+		source.StoredName = s.Name.Base()
 	case s.moment.At.IsZero():
 		source.Revision, source.Exclude = s.Point.Revision, s.selection.Exclude
 	default: // The archive has passed this time. It is more exact than the revision, which users and roles do not change.
 		source.At, source.Exclude = s.moment.formatAt(), s.selection.Exclude
 	}
-	source.ClusterNamespace, source.ClusterName, _ = strings.Cut(path.Dir(s.Name), "/")
+	source.ClusterNamespace, source.ClusterName = s.Name.Namespace(), s.Name.Cluster()
 	return source
 }
 
@@ -144,7 +143,7 @@ func (s *Selected) NameEndByTime(ctx context.Context) {
 	}
 }
 
-func (s *Selected) location() string { return storeref.URL(s.Settings.Store) + "/" + s.Name }
+func (s *Selected) location() string { return storeref.URL(s.Settings.Store) + "/" + string(s.Name) }
 
 // checkUsable refuses early, and in the words of the command line, a backup that the Job would refuse.
 func (s *Selected) checkUsable() error {

@@ -67,7 +67,7 @@ func (r *Request) Resolve(ctx context.Context, jobs *Jobs, source string) (selec
 	if err != nil {
 		return nil, err
 	}
-	if namespace, cluster, _ := strings.Cut(path.Dir(selected.Name), "/"); selected.Object != nil {
+	if namespace, cluster := selected.Name.Namespace(), selected.Name.Cluster(); selected.Object != nil {
 		selected.Cluster = res.inv.Cluster(selected.Object.Spec.ClusterName)
 	} else if namespace == sess.Namespace {
 		selected.Cluster = res.inv.Cluster(cluster)
@@ -172,7 +172,7 @@ func (r *resolver) selectNewest(ctx context.Context) (*Selected, error) {
 
 // selectObject returns the backup of an EtcdBackup, without reading the store.
 func (r *resolver) selectObject() (*Selected, error) {
-	b := r.inv.Backup(backupformat.OwnerName(r.Backup))
+	b := r.inv.Backup(backupformat.Name(r.Backup).Owner())
 	switch {
 	case b == nil || r.Backup != b.Name && r.Backup != path.Base(b.Status.Location):
 		return nil, exit.UsageErrorf("there is no EtcdBackup %s in the namespace %s", r.Backup, r.inv.Namespace)
@@ -183,8 +183,8 @@ func (r *resolver) selectObject() (*Selected, error) {
 	switch {
 	case store == nil:
 		return nil, exit.Errorf(exit.Stalled, "EtcdBackup %s needs an EtcdBackupStore with the URL %s, which does not exist", b.Name, b.Status.StoreURL)
-	case r.Store != "" && r.Store != store.Name, !strings.HasPrefix(entry.Name, r.dir):
-		return nil, exit.UsageErrorf("EtcdBackup %s is a backup of %s in EtcdBackupStore %s", b.Name, path.Dir(entry.Name), store.Name)
+	case r.Store != "" && r.Store != store.Name, !strings.HasPrefix(string(entry.Name), r.dir):
+		return nil, exit.UsageErrorf("EtcdBackup %s is a backup of %s in EtcdBackupStore %s", b.Name, entry.Name.ClusterPath(), store.Name)
 	}
 	s := &Selected{CatalogEntry: entry, Object: b, Settings: r.inv.Settings(b.Spec.SourceName(), store)}
 	s.Settings.Job = b.Spec.Job
@@ -255,8 +255,8 @@ func (r *resolver) searchStores(ctx context.Context, object *Selected) (matches 
 		settings, dirs := r.inv.Settings(cmp.Or(r.source, path.Base(r.dir)), store), r.directories(store)
 		if object != nil && store == object.Settings.Store {
 			settings = object.Settings
-			if !slices.ContainsFunc(dirs, func(dir string) bool { return strings.HasPrefix(object.Name, dir) }) {
-				dirs = append(dirs, path.Dir(object.Name)+"/")
+			if !slices.ContainsFunc(dirs, func(dir string) bool { return strings.HasPrefix(string(object.Name), dir) }) {
+				dirs = append(dirs, object.Name.Dir())
 			}
 		}
 		catalog, err := r.jobs.List(ctx, settings, dirs, backupformat.Selection{}, timeout)
@@ -267,7 +267,7 @@ func (r *resolver) searchStores(ctx context.Context, object *Selected) (matches 
 			return matches, err
 		}
 		for _, e := range catalog.Entries {
-			if r.Backup == path.Base(e.Name) || r.Backup == backupformat.OwnerName(e.Name) {
+			if r.Backup == e.Name.Base() || r.Backup == e.Name.Owner() {
 				matches = addMatch(matches, &Selected{CatalogEntry: e, Settings: settings, listed: true})
 			}
 		}
@@ -299,7 +299,7 @@ func (r *resolver) explainAmbiguity(matches []*Selected) error {
 		if m.Object != nil {
 			note += ", the EtcdBackup"
 		}
-		fmt.Fprintf(&choices, "  %s --store %s --from %s   # %s\n", path.Base(m.Name), m.Settings.Store.Name, path.Dir(m.Name), note)
+		fmt.Fprintf(&choices, "  %s --store %s --from %s   # %s\n", m.Name.Base(), m.Settings.Store.Name, m.Name.ClusterPath(), note)
 	}
 	return exit.UsageErrorf("%d backups are named %s. Replace that name with one of:\n%sNothing was done", len(matches), r.Backup, &choices)
 }
@@ -312,7 +312,7 @@ func (r *resolver) findNewer(selected *Selected) string {
 	}
 	for i := range r.inv.Backups {
 		b := &r.inv.Backups[i]
-		if entry := EntryOf(b); IsComplete(b) && path.Dir(entry.Name) == path.Dir(selected.Name) && entry.CreatedAt.After(takenAt) &&
+		if entry := EntryOf(b); IsComplete(b) && entry.Name.Dir() == selected.Name.Dir() && entry.CreatedAt.After(takenAt) &&
 			entry.Name != selected.Name {
 			return b.Name
 		}

@@ -25,7 +25,7 @@ func newStaging(t *testing.T) (*session.Session, *plugintest.Catalogs) {
 	c.Spec.StoreName, c.Spec.Bootstrap = "main", &v1alpha1.Bootstrap{Copy: true, Restore: &v1alpha1.BackupSelector{
 		StoreName: "production", ClusterNamespace: "live", ClusterName: "etcd", At: "2026-01-01T00:00:00Z", Exclude: []string{"c9"},
 	}}
-	backup := func(name string) *v1alpha1.EtcdBackup { return plugintest.NewBackup("main", name) }
+	backup := func(name string) *v1alpha1.EtcdBackup { return plugintest.NewBackup("main", backupformat.Name(name)) }
 	reused, partial, pending, deleting := backup("prod/demo/reused.u2"), backup("prod/demo/partial"), backup("prod/demo/pending"), backup("prod/demo/deleting.u1")
 	reused.Status.Conditions[0].Reason, partial.Status.Conditions, pending.Status.Conditions = string(reason.NameReused), nil, nil
 	deleting.Annotations = map[string]string{v1alpha1.AnnotationDeleteData: "true"}
@@ -35,7 +35,7 @@ func newStaging(t *testing.T) (*session.Session, *plugintest.Catalogs) {
 		{Name: "prod/demo/plain.u1"}, {Name: "prod/demo/forged.u1", Encrypted: true}, {Name: "prod/demo/cut.u1", Problem: "Broken\x1b[2J"},
 	}
 	for name := range strings.FieldsSeq("demo/first.u1 demo/lost.u1 demo/reused.u1 demo/reused.u2 demo/pending.u1 demo/shared.u1 other/shared.u2 gone/last.u1") {
-		entries = append(entries, backupformat.CatalogEntry{Name: "prod/" + name, Encrypted: true, Signed: true})
+		entries = append(entries, backupformat.CatalogEntry{Name: backupformat.Name("prod/" + name), Encrypted: true, Signed: true})
 	}
 	catalogs := &plugintest.Catalogs{Entries: map[string][]backupformat.CatalogEntry{"main": entries, "production": {{Name: "live/etcd/nightly.u1"}}}}
 	catalogs.Serve(t, sess)
@@ -62,7 +62,7 @@ func checkResolve(t *testing.T, sess *session.Session, cluster string, r Request
 func TestNewerBackup(t *testing.T) {
 	r := resolver{inv: &Inventory{}}
 	for i, name := range []string{"prod/other/foreign.u1", "prod/demo/pending.u1", "prod/demo/newest.u1", "prod/demo/older.u1"} {
-		b := plugintest.NewBackup("main", name)
+		b := plugintest.NewBackup("main", backupformat.Name(name))
 		b.Status.StartTime = &metav1.Time{Time: time.Unix(int64(100-i), 0)}
 		r.inv.Backups = append(r.inv.Backups, *b)
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/query"
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
@@ -76,7 +75,7 @@ func (l listing) listBackups(timelines []etcd.ClusterID) (events []query.Event) 
 	for _, m := range slices.Backward(l.backups) {
 		if slices.Contains(timelines, m.TimelineID()) {
 			at := query.Interval{From: m.CreatedAt, To: m.CreatedAt}
-			events = append(events, query.Event{Interval: at, Kind: query.EventBackup, Name: backupformat.OwnerName(m.Name)})
+			events = append(events, query.Event{Interval: at, Kind: query.EventBackup, Name: m.Name.Owner()})
 		}
 	}
 	return events

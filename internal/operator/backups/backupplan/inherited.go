@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/reason"
-	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -17,7 +16,7 @@ func (o Observation) planFind() Decision {
 	in, job := o.Inherited, o.Inherited.FindJob
 	d := Decision{Reason: reason.FindingData, Message: message.Newf("This EtcdBackup stands for an earlier backup. A Job looks for it at %s", o.Location)}
 	switch problem := cmp.Or(o.StoreProblem, o.VolumeProblem, o.SecretProblem); {
-	case backupformat.CheckName(in.Name) != nil || backupformat.OwnerName(in.Name) != o.Name:
+	case in.Name.Validate() != nil || in.Name.Owner() != o.Name:
 		return o.reportNotInherited(message.Newf("The annotation etcd.quorate.dev/stored-as does not name a backup of an EtcdBackup %q.", o.Name))
 	case in.SHA256 == "":
 		return o.reportNotInherited(message.New("This object was restored or copied from an EtcdBackup that was not complete"))

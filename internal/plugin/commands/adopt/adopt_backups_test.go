@@ -27,7 +27,7 @@ var forkDays = map[etcd.ClusterID]int{0xc2: 5, 0xc3: 15}
 
 func newEntry(n int, id etcd.ClusterID) backupformat.CatalogEntry {
 	return backupformat.CatalogEntry{
-		Name: fmt.Sprintf("prod/demo/nightly-202603%02d0300.%036d", n, n), CreatedAt: day(n), Timeline: id, SHA256: "ab",
+		Name: backupformat.Name(fmt.Sprintf("prod/demo/nightly-202603%02d0300.%036d", n, n)), CreatedAt: day(n), Timeline: id, SHA256: "ab",
 		Revision: timeline.MinRevision(day(forkDays[id]), 0) + int64(n), Signed: true, Verification: backupformat.VerificationHash,
 	}
 }
@@ -145,7 +145,7 @@ func TestAdoptExternal(t *testing.T) {
 	s := &v1alpha1.EtcdBackupSchedule{}
 	entries := []backupformat.CatalogEntry{newEntry(16, 0xe1), newEntry(14, 0xe1)}
 	for i := range entries {
-		entries[i].Name = strings.Replace(entries[i].Name, "demo", "external.kube", 1)
+		entries[i].Name = backupformat.Name(strings.Replace(string(entries[i].Name), "demo", "external.kube", 1))
 	}
 	sess := newSession(t, entries)
 	plugintest.Must(t, sess.Get(t.Context(), client.ObjectKey{Namespace: "prod", Name: "nightly"}, s))

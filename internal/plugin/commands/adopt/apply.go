@@ -50,7 +50,7 @@ func (p *plan) apply(ctx context.Context, sess *session.Session, timeout time.Du
 	for batch := range slices.Chunk(p.adopted, batchSize) {
 		var objects []*v1alpha1.EtcdBackup
 		for _, e := range batch {
-			b := p.objectFor(backupformat.OwnerName(e.Name))
+			b := p.objectFor(e.Name.Owner())
 			if objects = append(objects, b); b.UID != "" {
 				continue
 			}

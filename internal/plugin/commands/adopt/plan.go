@@ -51,9 +51,9 @@ func (p *plan) decide(entries []backupformat.CatalogEntry, now time.Time) error 
 	series := backupformat.Series(path.Join(p.cluster.Namespace, p.cluster.Name, schedulename.Prefix(p.schedule.Name)))
 	counted := p.listCounted()
 	for _, e := range entries {
-		name := backupformat.OwnerName(e.Name)
+		name := e.Name.Owner()
 		b := p.inv.Backup(name)
-		if !series.Has(e.Name) || b != nil && (backupformat.OwnerUID(e.Name) == string(b.UID) || isAdopted(b) && p.standsFor(b, e)) {
+		if !series.Has(e.Name) || b != nil && (e.Name.OwnerUID() == string(b.UID) || isAdopted(b) && p.standsFor(b, e)) {
 			continue
 		}
 		if cause := cmp.Or(p.checkTrusted(e), p.checkOrigin(e, entries, b != nil), p.checkName(e, b)); cause != "" {
@@ -77,7 +77,7 @@ func (p *plan) listCounted() (counted []retention.Backup) {
 		own, other := p.cluster.Status.Timeline, b.Status.Timeline
 		switch {
 		case b.Labels[v1alpha1.LabelSchedule] != p.schedule.Name, b.Spec.SourceName() != p.cluster.Name:
-		case !isAdopted(&b) && (b.Status.ScheduleName != p.schedule.Name || backupformat.OwnerUID(b.Status.Location) != string(b.UID)):
+		case !isAdopted(&b) && (b.Status.ScheduleName != p.schedule.Name || backupformat.Name(b.Status.Location).OwnerUID() != string(b.UID)):
 		case !storejob.IsComplete(&b), storejob.IsDeleting(&b), meta.IsStatusConditionFalse(b.Status.Conditions, v1alpha1.ConditionAvailable):
 		case own != nil && other != nil && own.Lineage != other.Lineage && !slices.Contains(own.Replaced, other.ID):
 		default:
@@ -134,7 +134,7 @@ func findSuccessorRevision(t *v1alpha1.Timeline, ancestor string, entries []back
 // checkName refuses a backup for which no suitable EtcdBackup can exist. b is the object that has its name, or nil.
 func (p *plan) checkName(e backupformat.CatalogEntry, b *v1alpha1.EtcdBackup) string {
 	switch {
-	case p.adopts(backupformat.OwnerName(e.Name)), b != nil && !p.standsFor(b, e):
+	case p.adopts(e.Name.Owner()), b != nil && !p.standsFor(b, e):
 		return "the EtcdBackup of this name stands for another backup"
 	case b == nil:
 	case storejob.IsDeleting(b):
@@ -148,7 +148,7 @@ func (p *plan) checkName(e backupformat.CatalogEntry, b *v1alpha1.EtcdBackup) st
 }
 
 func (p *plan) adopts(name string) bool {
-	return slices.ContainsFunc(p.adopted, func(e backupformat.CatalogEntry) bool { return backupformat.OwnerName(e.Name) == name })
+	return slices.ContainsFunc(p.adopted, func(e backupformat.CatalogEntry) bool { return e.Name.Owner() == name })
 }
 
 // standsFor reports whether an EtcdBackup has inherited the listed backup, and not a replica in another store.

@@ -71,10 +71,10 @@ func (l listing) print(sess *session.Session, format output.Format, now time.Tim
 	case r.File != "":
 		fmt.Fprintf(sess.ErrOut, "%s would take the file %q.\n", l.selector, r.File)
 	case r.Point != nil:
-		fmt.Fprintf(sess.ErrOut, "%s would take %s, and the archive up to %s (%s ago, revision %d).\n", l.selector, backupformat.OwnerName(r.Backup),
+		fmt.Fprintf(sess.ErrOut, "%s would take %s, and the archive up to %s (%s ago, revision %d).\n", l.selector, r.Backup.Owner(),
 			backupformat.FormatMoment(r.Point.Time), duration.HumanDuration(max(0, now.Sub(r.Point.Time))), r.Point.Revision)
 	case r.Backup != "":
-		fmt.Fprintf(sess.ErrOut, "%s would take %s.\n", l.selector, backupformat.OwnerName(r.Backup))
+		fmt.Fprintf(sess.ErrOut, "%s would take %s.\n", l.selector, r.Backup.Owner())
 	case l.withoutBackup != "":
 		fmt.Fprintln(sess.ErrOut, l.selector, l.withoutBackup)
 	case l.selector != "" && len(l.Entries) > 0:
@@ -87,17 +87,17 @@ func (l listing) print(sess *session.Session, format output.Format, now time.Tim
 func (l listing) printTable(out io.Writer, wide bool, now time.Time) error {
 	uses := map[string]int{}
 	for _, e := range l.Entries {
-		uses[backupformat.OwnerName(e.Name)]++
+		uses[e.Name.Owner()]++
 	}
 	yesNo := map[bool]string{true: "yes", false: "no"}
 	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	fmt.Fprintln(w, "CLUSTER\tBACKUP\tTIME\tAGE\tREVISION\tSIZE\tTIMELINE\tENCRYPTED\tSIGNED\tNOTE")
 	for _, e := range l.Entries {
-		name, timeline, signed := backupformat.OwnerName(e.Name), l.formatTimeline(e), "-"
+		name, timeline, signed := e.Name.Owner(), l.formatTimeline(e), "-"
 		if wide || uses[name] > 1 {
-			name = path.Base(e.Name)
+			name = e.Name.Base()
 		}
-		fmt.Fprintf(w, "%s\t%s\t", path.Dir(e.Name), name)
+		fmt.Fprintf(w, "%s\t%s\t", e.Name.ClusterPath(), name)
 		if e.Problem != "" {
 			fmt.Fprintf(w, "-\t-\t-\t-\t-\t-\t-\tunreadable: %s\n", e.Problem)
 			continue
@@ -150,7 +150,7 @@ func (l listing) printPeriods(out io.Writer) error {
 			from, to = p.From, p.To
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d-%d\n",
-			path.Dir(e.Name), l.formatTimeline(e), backupformat.FormatMoment(from), backupformat.FormatMoment(to), p.FirstRevision, p.LastRevision)
+			e.Name.ClusterPath(), l.formatTimeline(e), backupformat.FormatMoment(from), backupformat.FormatMoment(to), p.FirstRevision, p.LastRevision)
 	}
 	return w.Flush()
 }
@@ -159,7 +159,7 @@ func (l listing) printPeriods(out io.Writer) error {
 func (l listing) printHistories(out io.Writer) {
 	printed := map[etcd.ClusterID]bool{}
 	for _, e := range l.Entries {
-		end, dir := e.DivergedFrom, path.Dir(e.Name)
+		end, dir := e.DivergedFrom, e.Name.ClusterPath()
 		if end == nil || printed[e.Timeline] {
 			continue
 		}
@@ -173,7 +173,7 @@ func (l listing) printHistories(out io.Writer) {
 		}
 		fmt.Fprintf(out, "\nTimeline %s has two histories, as after a volume was reverted. A restore of one loses the writes that only the other has.\n"+
 			"The archive, until revision %d:\n  %s\nThe backup %s, at revision %d:\n  %s --backup %s\n",
-			e.Timeline, end.Revision, toArchive, backupformat.OwnerName(e.Name), e.Revision, command, path.Base(e.Name))
+			e.Timeline, end.Revision, toArchive, e.Name.Owner(), e.Revision, command, e.Name.Base())
 	}
 }
 

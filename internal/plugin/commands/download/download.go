@@ -74,7 +74,7 @@ func defaultFileName(b *storejob.Selected) string {
 	if b.Point == nil {
 		return b.ShortName() + ".db"
 	}
-	return fmt.Sprintf("%s-%d.db", filepath.Base(filepath.Dir(b.Name)), b.Point.Revision)
+	return fmt.Sprintf("%s-%d.db", b.Name.Cluster(), b.Point.Revision)
 }
 
 func save(ctx context.Context, sess *session.Session, b *storejob.Selected, path string) error {

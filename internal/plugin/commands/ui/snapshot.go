@@ -3,7 +3,6 @@ package ui
 import (
 	"context"
 	"fmt"
-	"path"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
@@ -90,7 +89,7 @@ func serveSelected(ctx context.Context, sess *session.Session, options uiOptions
 	t := &targets[0]
 	t.Snapshot.TakenAt, t.Snapshot.NewerBackup = selected.CreatedAt, selected.Newer
 	if p := selected.Point; p != nil {
-		t.Title, t.Snapshot.TakenAt = fmt.Sprintf("%s at %s", path.Dir(selected.Name), options.moment), p.Time
+		t.Title, t.Snapshot.TakenAt = fmt.Sprintf("%s at %s", selected.Name.ClusterPath(), options.moment), p.Time
 		t.ReadOnly = fmt.Sprintf("These are the keys as of %s, from the archive. They cannot be changed.", options.moment)
 	} else if !options.moment.IsZero() {
 		t.ReadOnly = fmt.Sprintf("There is no archive, so this is only the newest backup until %s. It lacks all writes after it was taken.", options.moment)
