@@ -82,8 +82,8 @@ func TestRestoreAdvice(t *testing.T) {
 	nameTimeline := cure.Follow(t, advice.NameClusterID).Reached(wantReason("ClusterIDRequired"))
 	runCommand(t, nameTimeline.Command())
 	f.settle(t, f.cluster)
-	result := successfulResult()
-	result.Manifest.Name, result.Plain = resource.BackupName(f.settleBackup()), &backupformat.Content{Size: 1 << 20, SHA256: "abc"}
+	result := fetchedResult()
+	result.Fetch.Manifest.Name, result.Fetch.Plain = resource.BackupName(f.settleBackup()), &backupformat.Content{Size: 1 << 20, SHA256: "abc"}
 	finishJob(t, keyIn(r, resource.VerificationJobName(r.Name)), true, result)
 	c = f.settle(t, f.cluster)
 	if c.Status.Record.Restore == nil {

@@ -221,7 +221,7 @@ func TestMissingDataAdvice(t *testing.T) {
 	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Schedule = "0 0 29 2 *" })
 	lost := s.backupFixtureFor(s.addBackup(time.Minute))
 	s.startStoreCheck()
-	s.finishStoreCheck(backupformat.Result{Missing: []int{0}})
+	s.finishStoreCheck(backupformat.Result{Check: backupformat.CheckResult{Missing: []int{0}}})
 	s.settleSchedule()
 	s.addBackup(time.Hour)
 	forget := cure.Follow(t, advice.DeleteBackupObject).Reached(lost.backupMessage(v1alpha1.ConditionStalled))

@@ -37,7 +37,9 @@ func newRecoveryFixture(t *testing.T) *scheduleFixture {
 func (s *scheduleFixture) runRecoveryCheck(problem string, lineages ...backupformat.Lineage) {
 	s.t.Helper()
 	s.settleSchedule()
-	s.finishStoreCheck(backupformat.Result{Lineages: lineages, Recovery: &backupformat.Recovery{Backup: "prod/demo/a.1", Problem: problem}})
+	s.finishStoreCheck(backupformat.Result{Check: backupformat.CheckResult{
+		Lineages: lineages, Recovery: &backupformat.Recovery{Backup: "prod/demo/a.1", Problem: problem},
+	}})
 	current := s.settleSchedule()
 	removeJob(s.t, getAs[batchv1.Job](s.t, s.storeCheckJobKey()))
 	current.Status.LastStoreCheckTime = new(metav1.NewTime(time.Now().Add(-time.Hour)))

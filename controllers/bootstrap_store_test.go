@@ -57,7 +57,7 @@ func TestBootstrapWithCorrectedStore(t *testing.T) {
 			t.Fatalf("the corrected %s has not replaced the Job", name)
 		}
 	}
-	finishJob(t, key, true, backupformat.Result{StoreEmpty: true})
+	finishJob(t, key, true, backupformat.Result{Fetch: backupformat.FetchResult{StoreEmpty: true}})
 	remove(t, f.getStore())
 	f.wantStalled("StoreNotFound")
 	if record := getCluster(t, f.cluster).Status.Record.Bootstrap; record != nil {
@@ -70,8 +70,10 @@ func TestBootstrapWithCorrectedStore(t *testing.T) {
 func TestBootstrapFromStore(t *testing.T) {
 	t.Parallel()
 	for name, answer := range map[string]backupformat.Result{
-		"first day": {StoreEmpty: true},
-		"disaster":  {Plain: &backupformat.Content{Size: 1, SHA256: restoredSHA256}, Manifest: &backupformat.Manifest{EtcdVersion: "3.7.3"}},
+		"first day": {Fetch: backupformat.FetchResult{StoreEmpty: true}},
+		"disaster": {Fetch: backupformat.FetchResult{
+			Plain: &backupformat.Content{Size: 1, SHA256: restoredSHA256}, Manifest: &backupformat.Manifest{EtcdVersion: "3.7.3"},
+		}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newBootstrapFixture(t)
@@ -102,7 +104,7 @@ func TestBootstrapFromStore(t *testing.T) {
 
 			finishJob(t, key, true, answer)
 			f.reconcile(t, c)
-			if record := getCluster(t, c).Status.Record.Bootstrap; record == nil || (record.Restore == nil) != answer.StoreEmpty ||
+			if record := getCluster(t, c).Status.Record.Bootstrap; record == nil || (record.Restore == nil) != answer.Fetch.StoreEmpty ||
 				record.Restore != nil && !record.Restore.OriginUnchecked {
 				t.Errorf("status.record.bootstrap is %+v", record)
 			}

@@ -31,12 +31,12 @@ func (f *clusterFixture) restoreBackup(original *v1alpha1.EtcdBackup) *backupFix
 	s := &backupFixture{f, &EtcdBackupReconciler{f.Operator}, b}
 	s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "FindingData", original.Status.Location)
 	s.wantJobArg(resource.FindJobName(b.Name), fmt.Sprintf(`"name":%q,"sha256":%q`, resource.BackupName(original), original.Status.SHA256))
-	result := successfulResult()
-	result.Manifest.CreatedAt, result.Manifest.Timeline = original.Status.StartTime.Add(-time.Hour), timeline.Origin{}.Begin(clusterID, 0)
-	result.Manifest.Cluster.ID = clusterID.String()
+	result := foundResult()
+	result.Find.Manifest.CreatedAt, result.Find.Manifest.Timeline = original.Status.StartTime.Add(-time.Hour), timeline.Origin{}.Begin(clusterID, 0)
+	result.Find.Manifest.Cluster.ID = clusterID.String()
 	s.finishJob(resource.FindJobName(b.Name), true, result)
 	got := s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "inherited").Status
-	if got.Location != original.Status.Location || !got.StartTime.Time.Equal(result.Manifest.CreatedAt) || got.Timeline.ID != clusterID.String() {
+	if got.Location != original.Status.Location || !got.StartTime.Time.Equal(result.Find.Manifest.CreatedAt) || got.Timeline.ID != clusterID.String() {
 		f.t.Errorf("the status is %+v", got)
 	}
 	s.wantWrites(f.t, 0, "an inherited backup", func() { s.settleBackup() })
@@ -132,9 +132,9 @@ func TestScheduleFindsFormerLineage(t *testing.T) {
 	}
 	s.now = s.schedule.CreationTimestamp.Time
 	s.settleSchedule()
-	s.finishStoreCheck(backupformat.Result{Lineages: []backupformat.Lineage{
+	s.finishStoreCheck(backupformat.Result{Check: backupformat.CheckResult{Lineages: []backupformat.Lineage{
 		{ID: clusterID, Timeline: clusterID, CreatedAt: time.Now()}, {ID: 0xf0, Timeline: 0xf0, CreatedAt: time.Now()},
-	}})
+	}}})
 	s.wantScheduleCondition(v1alpha1.ConditionHealthy, metav1.ConditionFalse, string(reason.FormerBackupsFound), `"acknowledgedClusterIDs":["f0"]`)
 	s.wantSteadyState()
 	own := s.runBackup(true)

@@ -128,10 +128,19 @@ func createJobPod(t *testing.T, key client.ObjectKey, phase corev1.PodPhase, res
 }
 
 func successfulResult() backupformat.Result {
-	return backupformat.Result{Manifest: &backupformat.Manifest{
+	return backupformat.Result{Save: backupformat.SaveResult{Manifest: &backupformat.Manifest{
 		Revision: 42, Verification: backupformat.VerificationHash, EtcdVersion: "3.7.3", DurationMillis: 1500, SavedMillis: 800, ReadBackMillis: 600,
 		Cluster: backupformat.Cluster{ID: "c1"}, Plain: backupformat.Content{Size: 24 << 20, SHA256: "abc"}, Stored: backupformat.Content{Size: 1 << 20},
-	}}
+	}}}
+}
+
+// foundResult and fetchedResult report the backup of successfulResult as Find and Read do.
+func foundResult() backupformat.Result {
+	return backupformat.Result{Find: backupformat.FindResult{Manifest: successfulResult().Save.Manifest}}
+}
+
+func fetchedResult() backupformat.Result {
+	return backupformat.Result{Fetch: backupformat.FetchResult{Manifest: successfulResult().Save.Manifest}}
 }
 
 // TestBackup verifies that a backup waits for its Secret, runs as one Job and reports the result. A complete backup

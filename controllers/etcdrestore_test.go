@@ -125,9 +125,9 @@ func TestRestoreChecksCapacity(t *testing.T) {
 	wantBlocked("QuotaExceeded", "allows persistentvolumeclaims=5, but must allow 6")
 	remove(t, quota)
 	f.settle(t, f.cluster)
-	result := successfulResult()
-	result.Manifest.Name = builders.BackupName(b)
-	result.Plain = &backupformat.Content{Size: f.cluster.Spec.Storage.Size.Value() - 100<<20, SHA256: "abc"}
+	result := fetchedResult()
+	result.Fetch.Manifest.Name = builders.BackupName(b)
+	result.Fetch.Plain = &backupformat.Content{Size: f.cluster.Spec.Storage.Size.Value() - 100<<20, SHA256: "abc"}
 	finishJob(t, keyIn(f.cluster, builders.VerificationJobName("back")), true, result)
 	wantBlocked("RestoreFailed", "does not fit on volumes")
 

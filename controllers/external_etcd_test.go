@@ -77,7 +77,7 @@ func TestExternalSchedule(t *testing.T) {
 		t.Errorf("the pod is %v", pod.String())
 	}
 	result := successfulResult()
-	result.Manifest.Cluster.ID = clusterID.String()
+	result.Save.Manifest.Cluster.ID = clusterID.String()
 	backup.finishJob(builders.SaveJobName(first), true, result)
 	backup.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "")
 
@@ -127,8 +127,8 @@ func TestRestoredControlPlaneKeepsItsBackup(t *testing.T) {
 	if !slices.Contains(find.Env, corev1.EnvVar{Name: "JOB_UID", Value: string(job.UID)}) {
 		t.Errorf("the Job cannot check the signature: %v", find.Env)
 	}
-	result := successfulResult()
-	result.Manifest.CreatedAt = job.Status.StartTime.Time
+	result := foundResult()
+	result.Find.Manifest.CreatedAt = job.Status.StartTime.Time
 	backup.finishJob(builders.FindJobName(name), true, result)
 	if at := backup.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "").Status.CompletionTime; time.Since(at.Time) < time.Hour {
 		t.Errorf("the old backup counts as completed at %s", at)

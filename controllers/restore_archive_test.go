@@ -21,10 +21,10 @@ const reachedTime = "2026-01-31T12:00:00.25Z"
 
 // mergedResult returns the result of a Job that has merged the archive up to a revision.
 func mergedResult(revision int64, sha256 string) backupformat.Result {
-	result := successfulResult()
-	result.Manifest.Name, result.Manifest.Timeline = "prod/demo/base.u1", timeline.Origin{}.Begin(clusterID, 0)
-	result.Plain = &backupformat.Content{Size: 1, SHA256: sha256}
-	result.Point = &backupformat.Point{Revision: revision, Time: time.Date(2026, 1, 31, 12, 0, 0, 25e7, time.UTC), LastSegment: "last.seg"}
+	result := fetchedResult()
+	result.Fetch.Manifest.Name, result.Fetch.Manifest.Timeline = "prod/demo/base.u1", timeline.Origin{}.Begin(clusterID, 0)
+	result.Fetch.Plain = &backupformat.Content{Size: 1, SHA256: sha256}
+	result.Fetch.Point = &backupformat.Point{Revision: revision, Time: time.Date(2026, 1, 31, 12, 0, 0, 25e7, time.UTC), LastSegment: "last.seg"}
 	return result
 }
 
@@ -105,7 +105,7 @@ func TestDryRunMissesTarget(t *testing.T) {
 		return r
 	}
 	refusal, onlyBackup := backupformat.Result{Reason: backupformat.NotArchived, Message: "the nearest is 90"}, mergedResult(0, "abc")
-	onlyBackup.Point = nil
+	onlyBackup.Fetch.Point = nil
 	f.wantRestoreCondition(preview("gap", v1alpha1.BackupSelector{Revision: 95}, `"revision":95`, refusal), "DryRunBlocked", refusal.Message)
 	f.wantRestoreCondition(preview("old", v1alpha1.BackupSelector{At: reachedTime}, `"at":"`+reachedTime, onlyBackup), "DryRun", "revision 42; no archive has")
 }

@@ -43,7 +43,7 @@ func (f keptFixture) merge(job string) *corev1.Pod {
 		f.t.Fatal("the restore has begun during the merge")
 	}
 	result := mergedResult(90, restoredSHA256)
-	result.Kept = true
+	result.Fetch.Kept = true
 	pod.Status.ContainerStatuses[0].State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: string(result.Encode())}}
 	updateStatus(f.t, pod)
 	return pod

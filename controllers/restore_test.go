@@ -61,8 +61,10 @@ func TestBootstrapFromBackup(t *testing.T) {
 	f.settle(t, c)
 	get(t, key, job)
 
-	result := backupformat.Result{Plain: &backupformat.Content{Size: 1, SHA256: restoredSHA256}, Manifest: &backupformat.Manifest{EtcdVersion: "3.7.3"}}
-	result.Manifest.Timeline = timeline.Origin{}.Begin(0xb1, 0)
+	result := backupformat.Result{Fetch: backupformat.FetchResult{
+		Plain: &backupformat.Content{Size: 1, SHA256: restoredSHA256}, Manifest: &backupformat.Manifest{EtcdVersion: "3.7.3"},
+	}}
+	result.Fetch.Manifest.Timeline = timeline.Origin{}.Begin(0xb1, 0)
 	for n, a := range f.agents {
 		if n > 0 {
 			a.updateReport(setSnapshotStaged)

@@ -46,7 +46,7 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	}
 	s.wantSteadyState()
 
-	s.finishStoreCheck(backupformat.Result{Cleaned: 2})
+	s.finishStoreCheck(backupformat.Result{Check: backupformat.CheckResult{Cleaned: 2}})
 	before := s.writes.Load()
 	current := s.wantScheduleCondition(v1alpha1.ConditionStoreChecked, metav1.ConditionTrue, "StoreChecked", "2 objects and uploads")
 	if n := s.writes.Load() - before; n != 1 {
@@ -63,7 +63,7 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	if resource.ExpectedBackups(job)[0] != newer {
 		index = 1
 	}
-	s.finishStoreCheck(backupformat.Result{Missing: []int{index}})
+	s.finishStoreCheck(backupformat.Result{Check: backupformat.CheckResult{Missing: []int{index}}})
 	s.wantScheduleCondition(v1alpha1.ConditionStoreChecked, metav1.ConditionFalse, "MissingInStore", newer)
 	wantCondition(t, s.getSchedule().Status.Conditions, v1alpha1.ConditionHealthy, metav1.ConditionFalse, string(reason.BackupMissing), newer)
 

@@ -31,9 +31,10 @@ func newLookAlikeFixture(t *testing.T, namespaces ...string) (*clusterFixture, c
 	if request := backuppod.RequestOf(getAs[batchv1.Job](t, key)); !request.Send.FindLookAlikes {
 		t.Fatalf("the Job has the request %s", request.Encode())
 	}
-	result := backupformat.Result{StoreEmpty: true}
+	result := backupformat.Result{Fetch: backupformat.FetchResult{StoreEmpty: true}}
 	for _, namespace := range namespaces {
-		result.LookAlikes.Accepted = append(result.LookAlikes.Accepted, backupformat.LookAlike{Namespace: namespace, Cluster: "demo", LastBackup: time.Now()})
+		lookAlike := backupformat.LookAlike{Namespace: namespace, Cluster: "demo", LastBackup: time.Now()}
+		result.Fetch.LookAlikes.Accepted = append(result.Fetch.LookAlikes.Accepted, lookAlike)
 	}
 	finishJob(t, key, true, result)
 	return f, key
@@ -76,7 +77,7 @@ func TestEmptyStartBesideOrphans(t *testing.T) {
 	if request := backuppod.RequestOf(getAs[batchv1.Job](t, key)); request.Send.FindLookAlikes || !request.Send.AllowEmpty {
 		t.Fatalf("the Job has the request %s", request.Encode())
 	}
-	finishJob(t, key, true, backupformat.Result{StoreEmpty: true})
+	finishJob(t, key, true, backupformat.Result{Fetch: backupformat.FetchResult{StoreEmpty: true}})
 	f.wantEmptyStart()
 	startEmpty.Cured("")
 }

@@ -65,7 +65,7 @@ func TestUninstallWithBackups(t *testing.T) {
 				Store: backupformat.StoreAccess{URL: "file:///store/etcd"}, Read: &backupformat.Read{},
 				Selection: backupformat.Selection{Namespace: b.Namespace, Cluster: b.Spec.ClusterName},
 			})
-			if err != nil || result.Plain == nil || result.Plain.SHA256 != b.Status.SHA256 {
+			if err != nil || result.Fetch.Plain == nil || result.Fetch.Plain.SHA256 != b.Status.SHA256 {
 				t.Errorf("the backup cannot be read from its store location: %v, %+v", err, result)
 			}
 		})

@@ -113,7 +113,9 @@ func TestWitnessAnswersOnlyItsQuestion(t *testing.T) {
 			t.Fatalf("while the first attempt runs, the state is %+v", check)
 		}
 
-		createJobPod(t, f.job, corev1.PodSucceeded, backupformat.Result{Testimony: &backupformat.Testimony{Revision: 9, Successor: successor}})
+		createJobPod(t, f.job, corev1.PodSucceeded, backupformat.Result{Witness: backupformat.WitnessResult{
+			Testimony: &backupformat.Testimony{Revision: 9, Successor: successor},
+		}})
 		if got := f.check(false).Answer; got == nil || *got != want {
 			t.Fatalf("the answer is %+v, want %+v", got, want)
 		}

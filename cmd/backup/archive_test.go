@@ -69,7 +69,7 @@ func TestArchiveReloadsSecrets(t *testing.T) {
 	if stop() == 0 {
 		t.Error("the archiver has completed its Job")
 	}
-	if point := runRequest(t, 0, withStore(cluster.NewReadRequest())).Point; point == nil || point.Revision != last {
+	if point := runRequest(t, 0, withStore(cluster.NewReadRequest())).Fetch.Point; point == nil || point.Revision != last {
 		t.Errorf("a restore reaches %+v, want revision %d", point, last)
 	}
 }

@@ -38,11 +38,12 @@ func TestCheckAndFind(t *testing.T) {
 	storeBackup(t, volume, "prod/demo/manual.u2", 0xa)
 	storeBackup(t, volume, "prod/demo-two/manual.u3", 0xb)
 	must(t, os.WriteFile(filepath.Join(volume, "prod/demo/cut.u4.json"), []byte("{"), 0o600))
-	if r := runRequest(t, 0, request{Store: st, Check: &backupformat.Check{Series: "prod/demo/nightly-"}}); len(r.Lineages) != 1 || r.Lineages[0].ID != 0xa {
-		t.Errorf("the lineages are %+v", r.Lineages)
+	check := request{Store: st, Check: &backupformat.Check{Series: "prod/demo/nightly-"}}
+	if r := runRequest(t, 0, check); len(r.Check.Lineages) != 1 || r.Check.Lineages[0].ID != 0xa {
+		t.Errorf("the lineages are %+v", r.Check.Lineages)
 	}
 	find := request{Store: st, Selection: selection{Name: "prod/demo/manual.u1", SHA256: storedSum}, Find: &backupformat.Find{}}
-	if r := runRequest(t, 0, find); r.Manifest == nil {
+	if r := runRequest(t, 0, find); r.Find.Manifest == nil {
 		t.Errorf("the result is %+v", r)
 	}
 }

@@ -47,7 +47,7 @@ func TestKeysDecideWhatIsAccepted(t *testing.T) {
 	} {
 		r := request{Store: volumeStore(volume), Paths: c.paths, Check: &backupformat.Check{}}
 		r.Store.TrustedPublicKeys, r.Selection = c.trusted, selection{Name: m.Name, AllowUnprotected: c.allowUnprotected}
-		if got := runRequest(t, 0, r).Recovery; (got.Backup == m.Name) != (c.want == "") || !strings.Contains(got.Problem, c.want) {
+		if got := runRequest(t, 0, r).Check.Recovery; (got.Backup == m.Name) != (c.want == "") || !strings.Contains(got.Problem, c.want) {
 			t.Errorf("%s: got %+v, want the problem %q", r.Encode(), got, c.want)
 		}
 	}

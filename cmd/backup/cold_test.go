@@ -28,18 +28,18 @@ func TestColdBackup(t *testing.T) {
 	}}, nil)
 	save, older := saveRequest(startEtcd(t, 0)), backupformat.Name(backupSeries+"202611010300."+backupUID)
 	save.Selection.Name = older
-	storedAt := s.run(0, save).Manifest.CreatedAt
+	storedAt := s.run(0, save).Save.Manifest.CreatedAt
 	time.Sleep(time.Until(storedAt.Add(2 * time.Second))) // The store's times are whole seconds, and a tie counts as newer.
 	save.Selection.Name = backupName
 	s.run(0, save)
 	newest := selection{Namespace: "prod", Cluster: "demo"}
 
 	cold.Store(string(older))
-	if got := s.read(0, newest).Manifest; got == nil || got.Name != backupName {
+	if got := s.read(0, newest).Fetch.Manifest; got == nil || got.Name != backupName {
 		t.Errorf("the recovery has read %+v", got)
 	}
 	check := &backupformat.Check{Series: backupSeries, Expected: []backupformat.Name{older, backupName}, CleanOlderThan: time.Nanosecond}
-	if r := s.run(0, request{Selection: newest, Check: check}); r.Recovery == nil || r.Recovery.Problem != "" || len(r.Missing)+r.Cleaned > 0 {
+	if r := s.run(0, request{Selection: newest, Check: check}).Check; r.Recovery == nil || r.Recovery.Problem != "" || len(r.Missing)+r.Cleaned > 0 {
 		t.Errorf("the check returned %+v", r)
 	}
 

@@ -142,7 +142,7 @@ func (s *dialectStore) checkWeekly() backupformat.Result {
 	s.t.Helper()
 	must(s.t, s.client.Write(s.t.Context(), s.prefix+backupSeries+"202611270300."+backupUID+".db", []byte("orphan")))
 	result := s.run(0, request{Check: &backupformat.Check{Series: backupSeries, Expected: []backupformat.Name{backupName}, CleanOlderThan: time.Nanosecond}})
-	if len(result.Missing) > 0 {
+	if len(result.Check.Missing) > 0 {
 		s.t.Errorf("the weekly check returned %+v", result)
 	}
 	return result

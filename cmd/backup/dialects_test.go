@@ -129,8 +129,8 @@ func testSupportedDialects(t *testing.T, server storeserver.ClientConfig, endpoi
 			s := newDialectStore(t, server, c.dialect, c.secret)
 			saved := s.run(0, saveRequest(endpoint))
 			var wantParts int64
-			if multipart && saved.Manifest != nil {
-				wantParts = saved.Manifest.Stored.Size/(8<<20) + 1
+			if multipart && saved.Save.Manifest != nil {
+				wantParts = saved.Save.Manifest.Stored.Size/(8<<20) + 1
 			}
 			s.read(0, selection{Namespace: "prod", Cluster: "demo"})
 			assertResult(t, s.checkWeekly(), "", c.wantWarning)
@@ -202,9 +202,9 @@ func testFiles(t *testing.T, server storeserver.ClientConfig, endpoint etcdEndpo
 	for key, content := range map[string][]byte{"packed.db": archive.Bytes(), "bare.db": database, "member/snap/db": database} {
 		must(t, s.client.Write(t.Context(), s.prefix+key, content))
 	}
-	s.read(0, selection{File: "packed.db", SHA256: saved.Manifest.Plain.SHA256})
+	s.read(0, selection{File: "packed.db", SHA256: saved.Save.Manifest.Plain.SHA256})
 	assertResult(t, s.read(backupformat.ExitRefused, selection{File: "bare.db"}), backupformat.UnknownFormat, "member/snap/db")
-	s.read(0, selection{File: "member/snap/db", SHA256: saved.Manifest.Plain.SHA256})
+	s.read(0, selection{File: "member/snap/db", SHA256: saved.Save.Manifest.Plain.SHA256})
 }
 
 // TestMembersAreNotProxied verifies that the connections to etcd and to the agents ignore the proxy variables. It needs

@@ -63,16 +63,16 @@ func TestMergeIsExactWhenKept(t *testing.T) {
 	preview := read
 	preview.Read, preview.Paths.Scratch = &backupformat.Read{SelectOnly: true}, "/no-room-for-a-merge"
 	selected := runRequest(t, 0, preview)
-	if selected.Point == nil || selected.Point.Revision != revision || selected.Plain == nil {
+	if selected.Fetch.Point == nil || selected.Fetch.Point.Revision != revision || selected.Fetch.Plain == nil {
 		t.Fatalf("a dry run selects %+v, want revision %d", selected, revision)
 	}
 
 	_, finish := startKeepingPod(t, read, target, time.Millisecond, 0)
 	finish(nil) // No order came in time.
 	named := read
-	named.Selection = selection{Name: selected.Manifest.Name}
+	named.Selection = selection{Name: selected.Fetch.Manifest.Name}
 	result, finish := startKeepingPod(t, named, target, time.Hour, 0)
-	if finish(nil); result.Kept {
+	if finish(nil); result.Fetch.Kept {
 		t.Error("a backup is kept without a merge")
 	}
 	_, finish = startKeepingPod(t, read, target, time.Hour, backupformat.ExitRefused)
@@ -80,13 +80,13 @@ func TestMergeIsExactWhenKept(t *testing.T) {
 	target.awaitEmpty()
 
 	verified, finish := startKeepingPod(t, read, target, time.Hour, 0)
-	named.Selection.Point = verified.Point
-	if repeated := runRequest(t, 0, named); !verified.Kept || *repeated.Plain != *verified.Plain {
-		t.Fatalf("the verification has %+v, and a repeated merge %+v", verified, repeated.Plain)
+	named.Selection.Point = verified.Fetch.Point
+	if repeated := runRequest(t, 0, named); !verified.Fetch.Kept || *repeated.Fetch.Plain != *verified.Fetch.Plain {
+		t.Fatalf("the verification has %+v, and a repeated merge %+v", verified, repeated.Fetch.Plain)
 	}
 	must(t, os.RemoveAll(volume))
-	finish(&backupformat.SendOrder{Volumes: volumes, SHA256: verified.Plain.SHA256})
-	if target.awaitStaged(revision); target.Members[0].Report().Snapshot.SHA256 != verified.Plain.SHA256 {
-		t.Errorf("the agents have %+v, want %+v", target.Members[0].Report().Snapshot, verified.Plain)
+	finish(&backupformat.SendOrder{Volumes: volumes, SHA256: verified.Fetch.Plain.SHA256})
+	if target.awaitStaged(revision); target.Members[0].Report().Snapshot.SHA256 != verified.Fetch.Plain.SHA256 {
+		t.Errorf("the agents have %+v, want %+v", target.Members[0].Report().Snapshot, verified.Fetch.Plain)
 	}
 }

@@ -30,7 +30,7 @@ func TestLinesExternal34(t *testing.T) {
 	}
 	saveAndVerify := func(name backupformat.Name) backupformat.Result {
 		result := save(0, name, "3.5")
-		m := result.Manifest
+		m := result.Save.Manifest
 		file := fetchSnapshot(t, volume, "", selection{Name: m.Name})
 		out, err := exec.Command(filepath.Join(os.Getenv("MEMBER_TEST_LINES"), "3.5.member"), "prove", "--snapshot="+file, "--dir="+t.TempDir(),
 			"--sha256="+m.Plain.SHA256, fmt.Sprint("--hash=", m.HashKV.Hash), fmt.Sprint("--hash-revision=", m.HashKV.Revision),

@@ -63,7 +63,7 @@ func run(ctx context.Context, args []string, stderr io.Writer) int {
 		}
 	}
 	if r := o.result; err == nil {
-		o.log.Info("done", "location", r.Location, "existing", r.Existing, "warning", r.Warning, "peakBytes", r.PeakBytes)
+		o.log.Info("done", "location", r.Location, "existing", r.Save.Existing, "warning", r.Warning, "peakBytes", r.PeakBytes)
 		return 0
 	}
 	o.log.Error("failed", "reason", o.result.Reason, "error", err.Error())
@@ -119,7 +119,9 @@ func (o *operation) runReader(ctx context.Context, st *store.Store) error {
 	reader, keysErr := o.newReader(st, o.Selection)
 	switch {
 	case o.Check != nil:
-		return reader.Check(ctx, o.Request, keysErr, &o.result)
+		var err error
+		o.result.Check, o.result.Warning, err = reader.Check(ctx, o.Request, keysErr)
+		return err
 	case keysErr != nil:
 		return keysErr
 	case o.Send != nil:
@@ -141,9 +143,14 @@ func (o *operation) openStore(ctx context.Context) (*store.Store, error) {
 
 // recordFetched describes the snapshot that was read in the result, unless there is an error. It returns that error.
 func (o *operation) recordFetched(st job.Store, fetched job.FetchResult, err error) error {
-	if r := &o.result; err == nil {
-		r.Manifest, r.Key, r.Plain, r.Location = fetched.Manifest, fetched.Key, &fetched.Plain, st.URL(fetched.Key)
-		r.Point, r.Kept, r.VerifiedSegments = fetched.Point, fetched.Kept, fetched.VerifiedSegments
+	if err != nil {
+		return err
 	}
-	return err
+
+	o.result.Location = st.URL(fetched.Key)
+	o.result.Fetch = backupformat.FetchResult{
+		Manifest: fetched.Manifest, Key: fetched.Key, Plain: &fetched.Plain,
+		Point: fetched.Point, Kept: fetched.Kept, VerifiedSegments: fetched.VerifiedSegments,
+	}
+	return nil
 }

@@ -101,7 +101,7 @@ func TestCheckExpects(t *testing.T) {
 		Series: "prod/demo/nightly-", CleanOlderThan: 24 * time.Hour,
 		Expected: []backupformat.Name{"prod/demo/nightly-202611280300", "prod/demo/nightly-202611270300"},
 	}})
-	if result.Cleaned != 1 || !slices.Equal(result.Missing, []int{0, 1}) {
+	if result.Check.Cleaned != 1 || !slices.Equal(result.Check.Missing, []int{0, 1}) {
 		t.Errorf("the result is %+v", result)
 	}
 	if _, err := os.Stat(orphan); !errors.Is(err, fs.ErrNotExist) {
@@ -145,7 +145,7 @@ func TestUnknownFormatResult(t *testing.T) {
 		}
 	}
 	result := runRequest(t, 0, request{Store: st, Check: &backupformat.Check{Expected: []backupformat.Name{"future.u1"}}})
-	if result.UnknownFormat != 1 || len(result.Missing) != 0 {
+	if result.Check.UnknownFormat != 1 || len(result.Check.Missing) != 0 {
 		t.Errorf("the result is %+v", result)
 	}
 }

@@ -48,7 +48,7 @@ func TestDamage(t *testing.T) {
 	save := func(keys string) (backupformat.Manifest, []byte) {
 		r := source.NewSaveRequest()
 		r.Store, r.Paths.Age = volumeStore(volume), keys
-		text, err := os.ReadFile(filepath.Join(volume, runRequest(t, 0, r).Manifest.Name.ManifestKey())) // A result has no recipients.
+		text, err := os.ReadFile(filepath.Join(volume, runRequest(t, 0, r).Save.Manifest.Name.ManifestKey())) // A result has no recipients.
 		must(t, err)
 		m, err := backupformat.Decode(text)
 		must(t, err)

@@ -32,7 +32,7 @@ func TestQuery(t *testing.T) {
 	volume := t.TempDir()
 	r := saveExternal(t, volume, "first", url, map[string]string{"endpoints": url})
 	r.Paths.Age = keys
-	m := runRequest(t, 0, r).Manifest
+	m := runRequest(t, 0, r).Save.Manifest
 	storeBackup(t, volume, "other/demo/manual.u1", 0xb)
 
 	ctx, deleteJob := context.WithCancel(t.Context())

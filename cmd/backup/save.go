@@ -39,8 +39,9 @@ func (o *operation) save(ctx context.Context, st job.Store) (err error) {
 	if err != nil {
 		return err
 	}
-	o.result.Manifest, o.result.Existing, o.result.Location = &saved.Manifest, saved.Existing, st.URL(saved.Manifest.DataKey())
-	if o.result.NameReused, err = job.IsNameReused(ctx, st, options.Name); err != nil { // the backup is complete nevertheless
+	o.result.Save = backupformat.SaveResult{Manifest: &saved.Manifest, Existing: saved.Existing}
+	o.result.Location = st.URL(saved.Manifest.DataKey())
+	if o.result.Save.NameReused, err = job.IsNameReused(ctx, st, options.Name); err != nil { // the backup is complete nevertheless
 		o.log.Warn("cannot look for earlier backups of this name", "error", err.Error())
 	}
 	return nil
@@ -58,7 +59,7 @@ func (o *operation) find(ctx context.Context, st job.Store) error {
 	}
 	m, err := reader.Find(ctx, o.Selection)
 	if err == nil {
-		o.result.Manifest = &m
+		o.result.Find.Manifest = &m
 	}
 	return err
 }

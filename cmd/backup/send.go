@@ -117,9 +117,9 @@ func (o *operation) send(ctx context.Context, reader job.Reader) error {
 // recordEmptyStore reports that the store has no backup of the cluster, unless the search for look-alikes fails.
 func (o *operation) recordEmptyStore(ctx context.Context, reader job.Reader) (err error) {
 	if o.Send.FindLookAlikes {
-		o.result.LookAlikes, err = reader.FindLookAlikes(ctx, o.Selection)
+		o.result.Fetch.LookAlikes, err = reader.FindLookAlikes(ctx, o.Selection)
 	}
-	o.result.StoreEmpty = err == nil
+	o.result.Fetch.StoreEmpty = err == nil
 	return err
 }
 

@@ -77,7 +77,7 @@ func TestSendAllowEmpty(t *testing.T) {
 			Selection: selection{Namespace: "prod", Cluster: "demo"},
 			Send:      &backupformat.Send{Volumes: map[string]string{"demo-0": "v"}, AllowEmpty: c.allowEmpty},
 		})
-		if result.StoreEmpty != (c.code == 0) {
+		if result.Fetch.StoreEmpty != (c.code == 0) {
 			t.Errorf("%+v: %+v", c, result)
 		}
 	}

@@ -113,7 +113,7 @@ func TestExternalEtcd(t *testing.T) {
 			if stored, _ := os.ReadDir(volume); result.Reason != c.reason || !strings.Contains(result.Message, c.message) || (len(stored) > 0) != (code == 0) {
 				t.Fatalf("the result is %+v, and the store has %v", result, stored)
 			}
-			if code == 0 && result.Manifest.ConfirmedBy != "" {
+			if code == 0 && result.Save.Manifest.ConfirmedBy != "" {
 				t.Error("the member has confirmed its own keys")
 			}
 			if secure.Server.AppliedIndex() != index {
@@ -130,13 +130,13 @@ func TestExternalTwins(t *testing.T) {
 	var id string
 	for _, name := range []string{"a", "b"} {
 		url := realetcd.StartCluster(t, name)[0].ClientURL
-		id = runRequest(t, 0, saveExternal(t, volume, backupformat.Name(name), url, map[string]string{"endpoints": url})).Manifest.Cluster.ID
+		id = runRequest(t, 0, saveExternal(t, volume, backupformat.Name(name), url, map[string]string{"endpoints": url})).Save.Manifest.Cluster.ID
 	}
 	if result := runRequest(t, backupformat.ExitRefused, read); result.Reason != backupformat.CompetingTimelines {
 		t.Errorf("the result is %+v", result)
 	}
 	read.Selection.Exclude = []string{id}
-	if runRequest(t, 0, read).Manifest.Name != "prod/external.kube/a" {
+	if runRequest(t, 0, read).Fetch.Manifest.Name != "prod/external.kube/a" {
 		t.Error("the excluded cluster was restored")
 	}
 }
@@ -153,7 +153,7 @@ func TestExternalIdleAndCompacted(t *testing.T) {
 	_, err = client.Compact(t.Context(), put.Header.Revision, clientv3.WithCompactPhysical())
 	must(t, err)
 	result := runRequest(t, 0, saveExternal(t, t.TempDir(), "first", url, map[string]string{"endpoints": url}))
-	if hash := result.Manifest.HashKV; hash.CompactRevision != put.Header.Revision {
+	if hash := result.Save.Manifest.HashKV; hash.CompactRevision != put.Header.Revision {
 		t.Errorf("the hash is %+v, and the history begins at %d", hash, put.Header.Revision)
 	}
 }

@@ -18,7 +18,7 @@ func (o *operation) witness(ctx context.Context, st job.Store) error {
 	dir := backupformat.Selection{Namespace: o.Cluster.Namespace, Cluster: o.Cluster.Name}.Dir()
 	answer, err := reader.Witness(ctx, dir, *o.Witness)
 	if err == nil {
-		o.result.Testimony = &answer
+		o.result.Witness.Testimony = &answer
 	}
 	return err
 }

@@ -33,10 +33,10 @@ func TestWitness(t *testing.T) {
 			c.change(&r)
 
 			if c.reason != "" {
-				if got := runRequest(t, backupformat.ExitRefused, r); got.Reason != c.reason || got.Testimony != nil {
+				if got := runRequest(t, backupformat.ExitRefused, r); got.Reason != c.reason || got.Witness.Testimony != nil {
 					t.Errorf("the result is %+v", got)
 				}
-			} else if got := runRequest(t, 0, r).Testimony; got == nil || got.Revision != c.revision {
+			} else if got := runRequest(t, 0, r).Witness.Testimony; got == nil || got.Revision != c.revision {
 				t.Errorf("the answer is %+v, want revision %d", got, c.revision)
 			}
 		})

@@ -147,7 +147,7 @@ func (a *archiveBench) measureArchiver(ctx context.Context) error {
 	printResult("archive.cpu.cores", agentCores+archiverCores, "", atMost(0.15))
 	printResult("archive.peak.mib", max(catchingUp.peakMiB, steady.peakMiB)-idle.peakMiB, "MiB", atMost(64))
 	printResult("archive.writes.p99.ratio", with.latencies.millis(0.99)/without.latencies.millis(0.99), "", goal{})
-	return a.measureMerge(ctx, *base.Manifest)
+	return a.measureMerge(ctx, *base.Save.Manifest)
 }
 
 // findLongestDelay returns the longest time from the acknowledgement of a write until its segment was written.

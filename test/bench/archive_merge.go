@@ -59,7 +59,7 @@ func (a *archiveBench) measureRestoreOfADay(ctx context.Context) error {
 	var encoders errgroup.Group
 	encoders.SetLimit(runtime.NumCPU())
 	for i := int64(0); i < segmentsPerDay && ctx.Err() == nil; i++ {
-		encoders.Go(func() error { return a.writeSegment(*saved.Manifest, i) })
+		encoders.Go(func() error { return a.writeSegment(*saved.Save.Manifest, i) })
 	}
 	if err := encoders.Wait(); err != nil {
 		return err
@@ -69,8 +69,8 @@ func (a *archiveBench) measureRestoreOfADay(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if result.Point == nil || result.Point.Segments != segmentsPerDay {
-		return fmt.Errorf("the restore has reached %+v", result.Point)
+	if result.Fetch.Point == nil || result.Fetch.Point.Segments != segmentsPerDay {
+		return fmt.Errorf("the restore has reached %+v", result.Fetch.Point)
 	}
 	printNote("%d segments with %d puts of 1 KiB each, from a directory", segmentsPerDay, putsPerSegment)
 	printResult("archive.day.restore.seconds", time.Since(start).Seconds(), "s", goal{})

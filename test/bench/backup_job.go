@@ -121,10 +121,10 @@ func (d *backupBench) readJobResult(ctx context.Context, name string) (backupRes
 			if err != nil {
 				return backupResult{}, err
 			}
-			if result.Manifest == nil || result.Manifest.SavedMillis == 0 || result.PeakBytes == 0 {
+			if result.Save.Manifest == nil || result.Save.Manifest.SavedMillis == 0 || result.PeakBytes == 0 {
 				return backupResult{}, fmt.Errorf("the Job of backup %s does not tell how long it took: %s", name, c.State.Terminated.Message)
 			}
-			return backupResult{*result.Manifest, result.PeakBytes}, nil
+			return backupResult{*result.Save.Manifest, result.PeakBytes}, nil
 		}
 	}
 	return backupResult{}, fmt.Errorf("no pod of backup %s has ended well", name)

@@ -172,11 +172,11 @@ func TestNameParts(t *testing.T) {
 func TestMissingIndexesFitInResult(t *testing.T) {
 	r := Result{Warning: strings.Repeat("\x00", 2000)}
 	for i := range 200 {
-		r.Missing = append(r.Missing, i)
+		r.Check.Missing = append(r.Check.Missing, i)
 	}
 	got, err := DecodeResult(r.Encode())
-	if err != nil || len(got.Missing) != 200 || got.Reason != "" {
-		t.Errorf("of 200 indexes %d are left: %+v, %v", len(got.Missing), got.Reason, err)
+	if err != nil || len(got.Check.Missing) != 200 || got.Reason != "" {
+		t.Errorf("of 200 indexes %d are left: %+v, %v", len(got.Check.Missing), got.Reason, err)
 	}
 }
 

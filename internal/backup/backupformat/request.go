@@ -128,7 +128,7 @@ type Send struct {
 	Volumes map[string]string `json:"volumes"`
 	// AllowEmpty succeeds without sending if the store has no backup of the selected cluster.
 	AllowEmpty bool `json:"allowEmpty,omitempty"`
-	// FindLookAlikes then also fills Result.LookAlikes.
+	// FindLookAlikes then also fills FetchResult.LookAlikes.
 	FindLookAlikes bool `json:"findLookAlikes,omitempty"`
 	// Fence is set for a move, which has no store. Send then streams the Source instead of the Selection: once as a rehearsal
 	// unless the Source has this fence already, and again once it has. It ends after a copy that contains the fence.
@@ -164,7 +164,7 @@ type Delete struct {
 // Check inspects the directory of a schedule's backups, and removes leftovers. A Selection is evaluated as for a recovery.
 type Check struct {
 	Series Series `json:"series"`
-	// Expected names the backups that should exist. Result.Missing has indexes into it.
+	// Expected names the backups that should exist. CheckResult.Missing has indexes into it.
 	Expected []Name `json:"expected,omitempty"`
 	// CleanOlderThan is the age at which data without a manifest, and unfinished uploads, are removed. Zero removes nothing.
 	CleanOlderThan time.Duration `json:"cleanOlderThan,omitempty"`

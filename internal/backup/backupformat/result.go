@@ -1,11 +1,10 @@
 package backupformat
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"unicode/utf8"
-
-	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // MaxResultSize is the size to which Kubernetes truncates a termination message, in bytes.
@@ -17,6 +16,9 @@ const maxMessageBytes = 1500
 const truncatedWarning = "the cause is only in the log of the Job"
 
 // Result is the outcome of a Job, which the Job writes as its termination message.
+//
+// Its JSON is one flat object that does not name the operation; see flatResult. A reader uses only the field of the operation
+// that it has requested.
 type Result struct {
 	// Reason and Message describe a failure. Both are empty on success.
 	Reason  Reason `json:"reason,omitempty"`
@@ -27,73 +29,59 @@ type Result struct {
 	Histories *Point `json:"histories,omitempty"`
 	// Choice has the other values for Advice, or is nil.
 	Choice *Choice `json:"choice,omitempty"`
+
 	// Warning explains why a successful Check or Probe could not delete objects.
 	Warning string `json:"warning,omitempty"`
 	// Location is the URL of the backup's data, or of the store.
 	Location string `json:"location,omitempty"`
-	// StoreEmpty is true if Send was allowed to find no backup of the cluster, and the store has none.
-	StoreEmpty bool `json:"storeEmpty,omitempty"`
-	// LookAlikes is set only with StoreEmpty.
-	LookAlikes LookAlikes `json:"lookAlikes,omitzero"`
-	// Existing is true if an earlier attempt had already completed the backup.
-	Existing bool `json:"existing,omitempty"`
-	// Manifest is the backup's manifest. Encode omits its recipients.
-	Manifest *Manifest `json:"manifest,omitempty"`
-	// NameReused is true if Save found a backup that another EtcdBackup of the same name has made.
-	NameReused bool `json:"nameReused,omitempty"`
-	// Lineages are those that Check found in the directory of its series.
-	Lineages []Lineage `json:"lineages,omitempty"`
-	// Recovery is set if Check was given a selection.
-	Recovery *Recovery `json:"recovery,omitempty"`
-	// Testimony is the result of Witness.
-	Testimony *Testimony `json:"testimony,omitempty"`
-	// Unreadable counts the backups of the cluster that Check found, and for which the store has no identity.
-	Unreadable int `json:"unreadable,omitempty"`
 	// PeakBytes is the peak resident set size of the Job's process, including the pages of its binary.
 	PeakBytes int64 `json:"peakBytes,omitempty"`
-	// Key and Plain describe the object that was fetched.
-	Key   string   `json:"key,omitempty"`
-	Plain *Content `json:"plain,omitempty"`
-	// Point is set if the archive was used. Manifest then describes the base, but has the timeline of Point. Plain describes the result.
-	Point *Point `json:"point,omitempty"`
-	// Kept is true if Read has left the result of a merge to the second container of its pod.
-	Kept bool `json:"kept,omitempty"`
-	// VerifiedSegments counts the segments that Selection.VerifyArchive has merged, and ExpiredSegments those that Check has deleted.
-	VerifiedSegments int `json:"verifiedSegments,omitempty"`
-	ExpiredSegments  int `json:"expiredSegments,omitempty"`
-	// Cleaned counts the orphans and unfinished uploads that Check has removed.
-	Cleaned int `json:"cleaned,omitempty"`
-	// UnknownFormat counts the backups in a format that the Job cannot read, and UnknownSegments such segments that have expired.
-	UnknownFormat   int `json:"unknownFormat,omitempty"`
-	UnknownSegments int `json:"unknownSegments,omitempty"`
-	// Missing holds the indexes, in the list of expected backups, of those that are not in the store.
-	Missing []int `json:"missing,omitempty"`
+
+	// A Job sets at most one of these. Fetch belongs to Read and Send. The other operations have no result of their own.
+	Save    SaveResult    `json:"-"`
+	Find    FindResult    `json:"-"`
+	Fetch   FetchResult   `json:"-"`
+	Check   CheckResult   `json:"-"`
+	Witness WitnessResult `json:"-"`
 }
 
-// Recovery is the outcome of selecting a backup without restoring it. All fields are empty if there is no backup to select.
-type Recovery struct {
-	// Backup is the name of the backup that a recovery would take.
-	Backup Name `json:"backup,omitempty"`
-	// File is set in place of Backup if the selection names a file.
-	File string `json:"file,omitempty"`
-	// Problem explains why a recovery would stop, or would not take the newest backup of the running cluster.
-	Problem string `json:"problem,omitempty"`
-	// Reason, Advice, Histories and Choice belong to Problem, as those of a Result belong to its Message.
-	Reason    Reason   `json:"reason,omitempty"`
-	Advice    []string `json:"advice,omitempty"`
-	Histories *Point   `json:"histories,omitempty"`
-	Choice    *Choice  `json:"choice,omitempty"`
-	// Point is the state that the archive after Backup would reach, or nil if only Backup would be restored.
-	Point *Point `json:"point,omitempty"`
-	// Fork is set if Point is in a timeline that has no backup, and that the catalog therefore lacks.
-	Fork *ForkPeriod `json:"fork,omitempty"`
+// sharedResult is a Result without its methods. Its JSON has the fields that all operations share.
+type sharedResult Result
+
+// flatResult is the JSON form of a Result. The operator reads the results of Jobs from other releases, so a key must keep its
+// place and meaning. Two operations cannot declare the same key: encoding/json would drop it.
+type flatResult struct {
+	sharedResult
+	// Manifest is the key that Save, Find and Fetch have in common.
+	Manifest *Manifest `json:"manifest,omitempty"`
+	SaveResult
+	FetchResult
+	CheckResult
+	WitnessResult
 }
 
-// ForkPeriod is the period of a timeline that has continued an earlier one from Revision.
-type ForkPeriod struct {
-	Timeline etcd.ClusterID `json:"timeline"`
-	Revision int64          `json:"revision"`
-	Period   Period         `json:"period"`
+// MarshalJSON implements json.Marshaler. It omits the recipients of the manifest, which may not fit into MaxResultSize.
+func (r Result) MarshalJSON() ([]byte, error) {
+	manifest := cmp.Or(r.Save.Manifest, r.Find.Manifest, r.Fetch.Manifest)
+	if manifest != nil && manifest.Encryption != nil {
+		manifest = new(*manifest)
+		manifest.Encryption = &Encryption{Type: manifest.Encryption.Type}
+	}
+
+	return json.Marshal(flatResult{sharedResult(r), manifest, r.Save, r.Fetch, r.Check, r.Witness})
+}
+
+// UnmarshalJSON implements json.Unmarshaler. Save, Find and Fetch all receive the manifest.
+func (r *Result) UnmarshalJSON(text []byte) error {
+	var flat flatResult
+	if err := json.Unmarshal(text, &flat); err != nil {
+		return err
+	}
+
+	*r = Result(flat.sharedResult)
+	r.Save, r.Fetch, r.Check, r.Witness = flat.SaveResult, flat.FetchResult, flat.CheckResult, flat.WitnessResult
+	r.Save.Manifest, r.Find.Manifest, r.Fetch.Manifest = flat.Manifest, flat.Manifest, flat.Manifest
+	return nil
 }
 
 // DecodeResult parses a termination message. It ignores unknown fields, because the Job's image may be newer than this
@@ -112,15 +100,10 @@ func DecodeResult(text []byte) (Result, error) {
 // Encode returns JSON of at most MaxResultSize bytes. To fit, it truncates a long message.
 func (r Result) Encode() []byte {
 	r.Message, r.Warning = truncateMessage(r.Message), truncateMessage(r.Warning)
-	if r.Recovery != nil {
-		r.Recovery = new(*r.Recovery)
-		r.Recovery.Problem = truncateMessage(r.Recovery.Problem)
-		r.Recovery.Fork, r.Recovery.Histories, r.Recovery.Choice = nil, nil, nil // Only the plugin shows them.
-	}
-	if r.Manifest != nil && r.Manifest.Encryption != nil {
-		m := *r.Manifest
-		m.Encryption = &Encryption{Type: m.Encryption.Type}
-		r.Manifest = &m
+	if r.Check.Recovery != nil {
+		r.Check.Recovery = new(*r.Check.Recovery)
+		r.Check.Recovery.Problem = truncateMessage(r.Check.Recovery.Problem)
+		r.Check.Recovery.Fork, r.Check.Recovery.Histories, r.Check.Recovery.Choice = nil, nil, nil // Only the plugin shows them.
 	}
 	for {
 		text, err := json.Marshal(r)

@@ -215,7 +215,7 @@ func TestArchiveRetention(t *testing.T) {
 	expire := func(uid string, keepFor time.Duration, want int) {
 		t.Helper()
 		check := &backupformat.Check{Series: "prod/demo/", ExpireArchiveOf: uid, KeepArchiveFor: keepFor}
-		if got := runCheck(t, a.st, backupformat.Request{Timeline: a.timeline, Check: check}).ExpiredSegments; got != want {
+		if got := runCheck(t, a.st, backupformat.Request{Timeline: a.timeline, Check: check}).Check.ExpiredSegments; got != want {
 			t.Fatalf("deleted %d segments, want %d", got, want)
 		}
 	}

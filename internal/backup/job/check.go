@@ -11,9 +11,9 @@ import (
 	"github.com/quorate/quorate/internal/backup/store"
 )
 
-// Check carries out a request with that operation, and adds its findings to result. keysErr is why the Reader lacks the store's
-// keys, or nil. A store that refuses to delete causes only a warning, because leftovers cost nothing but space.
-func (r Reader) Check(ctx context.Context, request backupformat.Request, keysErr error, result *backupformat.Result) (err error) {
+// Check carries out a request with that operation. keysErr is why the Reader lacks the store's keys, or nil. A store that refuses
+// to delete causes only a warning, because leftovers cost nothing but space. With an error, the result has the findings so far.
+func (r Reader) Check(ctx context.Context, request backupformat.Request, keysErr error) (result backupformat.CheckResult, warning string, err error) {
 	check, inv := request.Check, &Inventory{dir: request.Check.Series.Dir()}
 	if r.Inventories = new(Inventories); check.ExpireArchiveOf == "" && request.Selection.IsEmpty() {
 		err = inv.readBackups(ctx, r.Store, nil) // The archive of another schedule can take minutes to list.
@@ -21,16 +21,16 @@ func (r Reader) Check(ctx context.Context, request backupformat.Request, keysErr
 		inv, err = r.ReadInventory(ctx, inv.dir)
 	}
 	if err != nil {
-		return err
+		return result, "", err
 	}
 	listing := inv.Listing()
 	result.Lineages = listing.Lineages(request.Timeline, !request.Selection.IsEmpty())
 	result.UnknownFormat, result.Unreadable = r.countUnreadable(inv)
 	if result.Recovery, err = r.checkOwnRecovery(ctx, request, keysErr, listing); err != nil {
-		return err
+		return result, "", err
 	}
 	if result.Missing, err = inv.findMissing(ctx, r.Store, check.Expected); err != nil {
-		return err
+		return result, "", err
 	}
 	var cleanErr error
 	if check.CleanOlderThan > 0 {
@@ -40,15 +40,15 @@ func (r Reader) Check(ctx context.Context, request backupformat.Request, keysErr
 		retention := archive.Retention{ScheduleUID: check.ExpireArchiveOf, Series: check.Series, Timeline: request.Timeline, KeepFor: check.KeepArchiveFor}
 		var diverged map[backupformat.Name]*backupformat.Point
 		if diverged, err = r.findDiverged(ctx, inv); err != nil {
-			return err
+			return result, "", err
 		}
 		listing.Backups = withoutDiverged(listing.Backups, diverged)
 		result.ExpiredSegments, result.UnknownSegments, err = expireSegments(ctx, r.Store, retention.SelectExpired(inv.Segments, listing, time.Now()))
 	}
 	if err = cmp.Or(err, cleanErr); store.IsRefusal(err) {
-		result.Warning, err = err.Error(), nil
+		return result, err.Error(), nil
 	}
-	return err
+	return result, "", err
 }
 
 // checkOwnRecovery returns what a recovery of the running cluster would restore, or nil if the request selects nothing.

@@ -83,7 +83,7 @@ func TestCleanSeries(t *testing.T) {
 		age  time.Duration
 		want int
 	}{{24 * time.Hour, 0}, {time.Nanosecond, 1}} {
-		if n := runCheck(t, st, backupformat.Request{Check: &backupformat.Check{Series: series, CleanOlderThan: c.age}}).Cleaned; n != c.want {
+		if n := runCheck(t, st, backupformat.Request{Check: &backupformat.Check{Series: series, CleanOlderThan: c.age}}).Check.Cleaned; n != c.want {
 			t.Errorf("cleaned %d objects that are older than %s", n, c.age)
 		}
 	}
@@ -106,7 +106,7 @@ func TestMissing(t *testing.T) {
 	}
 	must(t, st.PutBytes(t.Context(), "d.json", true, []byte("{}")))
 	request := backupformat.Request{Check: &backupformat.Check{Expected: names}}
-	if missing := runCheck(t, st, request).Missing; !slices.Equal(missing, []int{1, 2, 4}) {
+	if missing := runCheck(t, st, request).Check.Missing; !slices.Equal(missing, []int{1, 2, 4}) {
 		t.Errorf("missing are %v", missing)
 	}
 	if missing, err := new(Inventory).findMissing(t.Context(), st, names[:1]); len(missing) > 0 || err != nil {
@@ -114,7 +114,7 @@ func TestMissing(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := (Reader{Store: st}).Check(ctx, request, nil, &backupformat.Result{}); err == nil {
+	if _, _, err := (Reader{Store: st}).Check(ctx, request, nil); err == nil {
 		t.Error("no error for an unreachable store")
 	}
 }

@@ -38,7 +38,7 @@ func TestBackupWentBack(t *testing.T) {
 	a.wantRefusal(a.at(atSecond(45)), backupformat.NotArchived, 30, 17)
 
 	check := &backupformat.Check{Series: "prod/demo/", ExpireArchiveOf: "s", KeepArchiveFor: time.Since(atSecond(70))}
-	if got := runCheck(t, a.st, backupformat.Request{Timeline: a.timeline, Check: check}).ExpiredSegments; got != 0 {
+	if got := runCheck(t, a.st, backupformat.Request{Timeline: a.timeline, Check: check}).Check.ExpiredSegments; got != 0 {
 		t.Errorf("%d segments have expired in favor of a backup that is no base", got)
 	}
 

@@ -241,7 +241,9 @@ func fetchToTempFile(t *testing.T, st Store, s testSelection, ids stream.Identit
 // runCheck runs the check of a schedule.
 func runCheck(t *testing.T, st Store, request backupformat.Request) (result backupformat.Result) {
 	t.Helper()
-	must(t, Reader{Store: st}.Check(t.Context(), request, nil, &result))
+	var err error
+	result.Check, result.Warning, err = Reader{Store: st}.Check(t.Context(), request, nil)
+	must(t, err)
 	return result
 }
 

@@ -71,8 +71,8 @@ func TestInventoryReadsOnce(t *testing.T) {
 	}
 	for name, run := range map[string]func(Reader){
 		"check": func(r Reader) {
-			var result backupformat.Result
-			must(t, r.Check(t.Context(), backupformat.Request{Timeline: a.timeline, Selection: a.selector.Selection, Check: check}, nil, &result))
+			result, _, err := r.Check(t.Context(), backupformat.Request{Timeline: a.timeline, Selection: a.selector.Selection, Check: check}, nil)
+			must(t, err)
 			if result.Recovery.Point == nil || len(result.Missing)+result.Cleaned > 0 {
 				t.Errorf("the result is %+v", result)
 			}
@@ -122,15 +122,15 @@ func TestUnreadableObject(t *testing.T) {
 
 	st := &observedStore{Store: a.st, failing: map[string]backupformat.Reason{old.Name.ManifestKey(): backupformat.ColdStorage}}
 	check := &backupformat.Check{Series: "prod/demo/", Expected: []backupformat.Name{old.Name}, CleanOlderThan: time.Nanosecond}
-	var result backupformat.Result
-	must(t, a.selector.reader(st, a.ids).Check(t.Context(), backupformat.Request{Selection: a.selector.Selection, Check: check}, nil, &result))
+	result, _, err := a.selector.reader(st, a.ids).Check(t.Context(), backupformat.Request{Selection: a.selector.Selection, Check: check}, nil)
+	must(t, err)
 	if result.Recovery.Problem != "" || len(result.Missing)+result.Cleaned > 0 {
 		t.Errorf("the check returned %+v with %+v", result, result.Recovery)
 	}
 
 	drill := byName(newest.Name).withTrust(a.selector.Trust)
 	drill.VerifyArchive, st = true, &observedStore{Store: a.st, failing: map[string]backupformat.Reason{old.DataKey(): backupformat.ColdStorage}}
-	_, err := drill.reader(st, a.ids).Read(t.Context(), drill.Selection)
+	_, err = drill.reader(st, a.ids).Read(t.Context(), drill.Selection)
 	must(t, err)
 
 	a.selector.Exclude, st = []string{newest.Name.Base()}, &observedStore{Store: a.st}

@@ -150,11 +150,12 @@ func TestLookAlikesFitIntoResult(t *testing.T) {
 
 	found, err := h.selector.reader(h.st, h.ids).FindLookAlikes(t.Context(), backupformat.Selection{Namespace: "new", Cluster: "demo"})
 	must(t, err)
-	result, err := backupformat.DecodeResult(backupformat.Result{StoreEmpty: true, LookAlikes: found, Location: strings.Repeat("u", 1100)}.Encode())
+	empty := backupformat.FetchResult{StoreEmpty: true, LookAlikes: found}
+	result, err := backupformat.DecodeResult(backupformat.Result{Fetch: empty, Location: strings.Repeat("u", 1100)}.Encode())
 	must(t, err)
 
-	hasOrphan := slices.ContainsFunc(result.LookAlikes.Accepted, func(l backupformat.LookAlike) bool { return l.Namespace == "prod" })
-	if !result.StoreEmpty || !hasOrphan || !result.LookAlikes.HasOthers {
+	hasOrphan := slices.ContainsFunc(result.Fetch.LookAlikes.Accepted, func(l backupformat.LookAlike) bool { return l.Namespace == "prod" })
+	if !result.Fetch.StoreEmpty || !hasOrphan || !result.Fetch.LookAlikes.HasOthers {
 		t.Errorf("the result is %+v", result)
 	}
 }

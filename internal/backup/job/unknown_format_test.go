@@ -46,7 +46,7 @@ func TestUnknownFormat(t *testing.T) {
 			_, errs["commit"] = Commit(ctx, guarded, draft, backupformat.VerificationRestore)
 
 			check := &backupformat.Check{Expected: []backupformat.Name{futureBackup}, CleanOlderThan: time.Nanosecond}
-			if r := runCheck(t, guarded, backupformat.Request{Check: check}); r.UnknownFormat != 1 || len(r.Missing)+r.Cleaned > 0 {
+			if r := runCheck(t, guarded, backupformat.Request{Check: check}); r.Check.UnknownFormat != 1 || len(r.Check.Missing)+r.Check.Cleaned > 0 {
 				t.Errorf("the check returned %+v", r)
 			}
 			errs["delete"] = Delete(ctx, guarded, DeleteOptions{Name: futureBackup, UID: "u2"})
@@ -108,8 +108,8 @@ func TestUnknownFormatSegment(t *testing.T) {
 	a.putSegments(25, 30)
 	a.saveBase(40, 40, 40)
 	check := &backupformat.Check{Series: "prod/demo/", ExpireArchiveOf: "s", KeepArchiveFor: time.Minute}
-	if r := runCheck(t, a.st, backupformat.Request{Timeline: a.timeline, Check: check}); r.ExpiredSegments != 3 || r.UnknownSegments != 1 {
-		t.Errorf("deleted %d segments and kept %d", r.ExpiredSegments, r.UnknownSegments)
+	if r := runCheck(t, a.st, backupformat.Request{Timeline: a.timeline, Check: check}); r.Check.ExpiredSegments != 3 || r.Check.UnknownSegments != 1 {
+		t.Errorf("deleted %d segments and kept %d", r.Check.ExpiredSegments, r.Check.UnknownSegments)
 	}
 	if left, err := ListSegments(t.Context(), a.st, backupformat.ArchiveRoot); len(left) != 1 || left[0].Key() != future.Key() {
 		t.Errorf("%v is left: %v", left, err)

@@ -39,7 +39,7 @@ func testArchive(t *testing.T, fixture storeFixture) {
 		stop()
 		check := &backupformat.Check{Series: "prod/demo/nightly-", ExpireArchiveOf: "u1", KeepArchiveFor: time.Nanosecond}
 		result := a.run(backupformat.Request{Timeline: a.Timeline, Check: check})
-		if result.ExpiredSegments == 0 {
+		if result.Check.ExpiredSegments == 0 {
 			t.Errorf("no segment has expired: %+v", result)
 		}
 		a.assertRestores("after the second base", 0)
@@ -125,7 +125,7 @@ func (a *archiveFixture) assertRestores(value string, revision int64) {
 	a.t.Helper()
 	r := a.NewReadRequest()
 	r.Selection.Revision = revision
-	point := a.run(r).Point
+	point := a.run(r).Fetch.Point
 	if point == nil {
 		a.t.Fatalf("the restore to revision %d did not use the archive", revision)
 	}

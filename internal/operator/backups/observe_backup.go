@@ -59,7 +59,7 @@ func (o Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*B
 	res.SaveJob, res.Store = saveJob, store
 	var manifest *backupformat.Manifest
 	if saveStatus.Result != nil {
-		manifest = saveStatus.Result.Manifest
+		manifest = saveStatus.Result.Save.Manifest
 	}
 	res.Observation = backupplan.Observation{
 		Name: b.Name, WithoutQuorum: b.Spec.WithoutQuorum, Deleting: b.DeletionTimestamp != nil, DeleteData: deleteData,

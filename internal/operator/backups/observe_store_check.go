@@ -75,21 +75,21 @@ func findCheckFailure(s *v1alpha1.EtcdBackupSchedule) message.Message {
 // addCheckFindings stores the result of a successful store check.
 func (s *ScheduleResult) addCheckFindings(owner *v1alpha1.EtcdBackupSchedule, r *backupformat.Result) {
 	check, job := &s.Observation.StoreCheck, s.StoreCheck
-	s.Checked.StoredClusters = dropChosenSkips(toStoredClusters(r.Lineages), owner.Status.StoredClusters, s.Cluster)
-	s.Checked.UnreadableBackups = int32(min(max(r.Unreadable, 0), math.MaxInt32))
-	if scope := job.Annotations[resource.AnnotationRecoveryScope]; scope != "" && r.Recovery != nil {
+	s.Checked.StoredClusters = dropChosenSkips(toStoredClusters(r.Check.Lineages), owner.Status.StoredClusters, s.Cluster)
+	s.Checked.UnreadableBackups = int32(min(max(r.Check.Unreadable, 0), math.MaxInt32))
+	if scope := job.Annotations[resource.AnnotationRecoveryScope]; scope != "" && r.Check.Recovery != nil {
 		const maxNameBytes, maxProblemBytes = 512, 2048 // the limits of the schema
-		name := r.Recovery.Backup.Base()
+		name := r.Check.Recovery.Backup.Base()
 		s.Checked.Recovery = &v1alpha1.RecoveryCheck{
-			Scope: scope, Backup: bounds.Truncate(name, maxNameBytes), Problem: bounds.Truncate(backuppod.WithStoreURL(job, r.Recovery.Problem), maxProblemBytes),
+			Scope: scope, Backup: bounds.Truncate(name, maxNameBytes), Problem: bounds.Truncate(backuppod.WithStoreURL(job, r.Check.Recovery.Problem), maxProblemBytes),
 		}
 	}
 	s.healthSource.FormerLineages = findFormerLineages(owner, s.Cluster, s.Checked.StoredClusters)
-	check.RemovedCount, check.CleanupRefusal, check.UnreadableCount = r.Cleaned, r.Warning, r.Unreadable
-	check.UnknownFormatCount = r.UnknownFormat + r.UnknownSegments
+	check.RemovedCount, check.CleanupRefusal, check.UnreadableCount = r.Check.Cleaned, r.Warning, r.Check.Unreadable
+	check.UnknownFormatCount = r.Check.UnknownFormat + r.Check.UnknownSegments
 	for i, name := range resource.ExpectedBackups(job) {
 		switch b := s.Backups[name]; {
-		case !slices.Contains(r.Missing, i):
+		case !slices.Contains(r.Check.Missing, i):
 			check.Present = append(check.Present, name)
 		case b != nil && b.Annotations[v1alpha1.AnnotationDeleteData] == "": // Retention may delete a backup during the check.
 			check.Missing = append(check.Missing, name)

@@ -12,7 +12,7 @@ import (
 
 func TestStoreCheckReportsUnknownFormat(t *testing.T) {
 	res := &ScheduleResult{StoreCheck: &batchv1.Job{}}
-	res.addCheckFindings(&v1alpha1.EtcdBackupSchedule{}, &backupformat.Result{UnknownFormat: 1, UnknownSegments: 2})
+	res.addCheckFindings(&v1alpha1.EtcdBackupSchedule{}, &backupformat.Result{Check: backupformat.CheckResult{UnknownFormat: 1, UnknownSegments: 2}})
 	if _, m := res.Observation.StoreCheck.Summary(); !strings.Contains(m.String(), "delete 3 of") || !strings.Contains(m.String(), "Upgrade Quorate") {
 		t.Errorf("the message is %q", m)
 	}

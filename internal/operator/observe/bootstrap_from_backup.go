@@ -120,7 +120,7 @@ func (o *Observer) observeSendJob(ctx context.Context, req backupRequest, from *
 	if job.State == state.JobFailed && from != nil {
 		o.Secrets.Forget(client.ObjectKey{Namespace: c.Namespace, Name: from.Store.SecretName})
 	}
-	r := cmp.Or(job.Result, &backupformat.Result{})
+	r := &cmp.Or(job.Result, &backupformat.Result{}).Fetch
 	src.MayStartEmpty = from != nil && req.requester == client.Object(c) && resource.MayStartEmpty(c)
 	src.StoreEmpty = r.StoreEmpty && src.MayStartEmpty
 	if r.Plain != nil {
@@ -135,7 +135,7 @@ func (o *Observer) observeSendJob(ctx context.Context, req backupRequest, from *
 }
 
 // observeSentBackup stores a successful result with a manifest in src and in from, which may be nil.
-func observeSentBackup(r *backupformat.Result, from *resource.RestoreFrom, src *state.BackupSource) {
+func observeSentBackup(r *backupformat.FetchResult, from *resource.RestoreFrom, src *state.BackupSource) {
 	src.Version, src.Revision = backupVersionAndRevision(from, r)
 	if r.Manifest.Timeline.Validate() == nil {
 		src.Timeline = &r.Manifest.Timeline
@@ -152,7 +152,7 @@ func observeSentBackup(r *backupformat.Result, from *resource.RestoreFrom, src *
 
 // backupVersionAndRevision returns the etcd version and the revision of a backup. The EtcdBackup takes precedence over
 // the manifest, which can be changed with write access to the store.
-func backupVersionAndRevision(from *resource.RestoreFrom, r *backupformat.Result) (string, int64) {
+func backupVersionAndRevision(from *resource.RestoreFrom, r *backupformat.FetchResult) (string, int64) {
 	m := r.Manifest
 	if r.Point != nil { // The manifest describes only the base.
 		return m.EtcdVersion, r.Point.Revision

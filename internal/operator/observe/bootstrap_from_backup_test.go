@@ -136,7 +136,7 @@ func newCompletedJob(r *v1alpha1.EtcdRestore, name string, m backupformat.Manife
 	job.Status.Conditions = []batchv1.JobCondition{{Type: batchv1.JobComplete, Status: corev1.ConditionTrue}}
 	pod := &corev1.Pod{ObjectMeta: newJobMeta(name, job, "Job")}
 	pod.Labels[batchv1.JobNameLabel] = name
-	result := backupformat.Result{Manifest: &m, Plain: &m.Plain}.Encode()
+	result := backupformat.Result{Fetch: backupformat.FetchResult{Manifest: &m, Plain: &m.Plain}}.Encode()
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: string(result)}}}}
 	return []client.Object{job, pod}
 }

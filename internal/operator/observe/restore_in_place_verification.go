@@ -26,7 +26,7 @@ func (o *Observer) observeVerification(
 	if err != nil {
 		return err
 	}
-	verification, result := &out.Verification, cmp.Or(job.Result, &backupformat.Result{})
+	verification, result := &out.Verification, &cmp.Or(job.Result, &backupformat.Result{}).Fetch
 	verification.Job, verification.FileKept = job.Name, job.keeper != nil
 	if job.live != nil && !job.isLast {
 		completed := job.live.Status.CompletionTime
@@ -35,7 +35,7 @@ func (o *Observer) observeVerification(
 	plain, manifest := ptr.Deref(result.Plain, backupformat.Content{}), result.Manifest
 	verification.State, verification.PodProblem, verification.Failure, verification.SizeBytes = job.State, job.PodProblem, job.Failure.Text, plain.Size
 	verification.Advice = job.Advice
-	var verified *backupformat.Result
+	var verified *backupformat.FetchResult
 	if manifest != nil {
 		verified = result
 		verification.Version, verification.Revision = backupVersionAndRevision(from, verified)
@@ -85,7 +85,7 @@ func (o *Observer) observeVerificationJob(ctx context.Context, r *v1alpha1.EtcdR
 	}
 	pods, err := o.ListJobPods(ctx, job.live)
 	for _, pod := range pods {
-		if result := pod.decodeSuccess(); result != nil && result.Kept && pod.OwnPhase == corev1.PodRunning && pod.DeletionTimestamp == nil {
+		if result := pod.decodeSuccess(); result != nil && result.Fetch.Kept && pod.OwnPhase == corev1.PodRunning && pod.DeletionTimestamp == nil {
 			job.State, job.Result, job.Failure, job.Advice, job.keeper = state.JobSucceeded, result, backupplan.Failure{}, nil, pod.Pod
 		}
 	}
@@ -99,7 +99,7 @@ func (j verificationJob) standInForSendJob(src *state.BackupSource, from *resour
 	case src.State != state.JobAbsent:
 	case j.keeper == nil:
 		src.Job, src.State, src.SHA256 = j.Name, state.JobSucceeded, from.SHA256
-		observeSentBackup(j.Result, from, src)
+		observeSentBackup(&j.Result.Fetch, from, src)
 	case j.keeper.Annotations[backupformat.AnnotationSendOrder] != "":
 		src.Job, src.State = j.Name, state.JobRunning
 	default:
@@ -122,7 +122,7 @@ func excludeBackupsAfter(from *resource.RestoreFrom, t time.Time) {
 
 // pinVerifiedBackup updates from to select exactly the backup that the record or the Job's result names as verified.
 // Otherwise the restore could read a newer backup, a longer archive or an overwritten file.
-func pinVerifiedBackup(from *resource.RestoreFrom, record *v1alpha1.RestoreRecord, uid string, verified *backupformat.Result, sha256 string) {
+func pinVerifiedBackup(from *resource.RestoreFrom, record *v1alpha1.RestoreRecord, uid string, verified *backupformat.FetchResult, sha256 string) {
 	switch {
 	case from == nil || from.Name != "":
 	case record != nil && record.UID == uid && (record.Backup != "" || record.SHA256 != ""):

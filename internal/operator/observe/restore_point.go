@@ -17,7 +17,7 @@ import (
 const maxSegmentNameLength = 215
 
 // newRestorePoint returns the state that a Job has read. The result must have a manifest.
-func newRestorePoint(r *backupformat.Result) *v1alpha1.RestorePoint {
+func newRestorePoint(r *backupformat.FetchResult) *v1alpha1.RestorePoint {
 	if p := r.Point; p != nil {
 		return &v1alpha1.RestorePoint{
 			Time: metav1.NewMicroTime(p.Time.Truncate(time.Millisecond)), Revision: p.Revision,

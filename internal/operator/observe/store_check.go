@@ -122,8 +122,8 @@ func (o *Observer) observeStoreAnswer(ctx context.Context, c *v1alpha1.EtcdClust
 		last = resource.WitnessAttemptOf(res.WitnessJob)
 	}
 	isCurrent := last.Scope == next.Attempt.Scope
-	if isCurrent && status.Result != nil && status.Result.Testimony != nil {
-		check.Answer = toStoreAnswer(*status.Result.Testimony)
+	if isCurrent && status.Result != nil && status.Result.Witness.Testimony != nil {
+		check.Answer = toStoreAnswer(*status.Result.Witness.Testimony)
 		return nil
 	}
 

@@ -27,7 +27,7 @@ var (
 
 func TestBackupHealthInTools(t *testing.T) {
 	type observation = backupplan.Observation
-	succeeded := backupplan.Job{State: state.JobSucceeded, Result: &backupformat.Result{Manifest: &backupformat.Manifest{}}}
+	succeeded := backupplan.Job{State: state.JobSucceeded, Result: &backupformat.Result{Save: backupformat.SaveResult{Manifest: &backupformat.Manifest{}}}}
 	for name, c := range map[string]struct {
 		change       func(*observation)
 		first, later status.ToolHealth

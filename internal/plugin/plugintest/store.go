@@ -99,9 +99,9 @@ func (c *Catalogs) answer(w http.ResponseWriter, r *http.Request, entries []back
 		dir := strings.Trim(string(request.Query), `"`)
 		answer = slices.DeleteFunc(slices.Clone(entries), func(e backupformat.CatalogEntry) bool { return !strings.HasPrefix(string(e.Name), dir) })
 	case query.PathLookAlikes:
-		answer = c.Result.LookAlikes
+		answer = c.Result.Fetch.LookAlikes
 	case query.PathSelect, query.PathSnapshot:
-		c.LastSelection, answer = backupformat.Selection{}, c.Result.Recovery
+		c.LastSelection, answer = backupformat.Selection{}, c.Result.Check.Recovery
 		if _ = json.Unmarshal(request.Query, &c.LastSelection); r.URL.Path == query.PathSnapshot {
 			c.Snapshot(w, r)
 			return

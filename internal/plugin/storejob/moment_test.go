@@ -62,7 +62,9 @@ func TestDownloadMoment(t *testing.T) {
 	schedule.Namespace, schedule.Name = "prod", "nightly"
 	plugintest.Must(t, sess.Create(t.Context(), schedule))
 	catalogs.Entries["production"] = []backupformat.CatalogEntry{{Name: "prod/demo/base.u1", SHA256: "base"}}
-	catalogs.Result.Recovery = &backupformat.Recovery{Backup: "prod/demo/base.u1", Point: &backupformat.Point{Revision: 70, LastSegment: "last.seg", Segments: 3}}
+	catalogs.Result.Check.Recovery = &backupformat.Recovery{
+		Backup: "prod/demo/base.u1", Point: &backupformat.Point{Revision: 70, LastSegment: "last.seg", Segments: 3},
+	}
 	jobs := &Jobs{Session: sess}
 	defer jobs.Close()
 	selected, err := (&Request{Moment: Moment{Revision: 70}, KeepHistory: 10}).Resolve(t.Context(), jobs, "demo")

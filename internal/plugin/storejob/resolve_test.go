@@ -123,7 +123,7 @@ func TestResolveNewest(t *testing.T) {
 	for want, recovery := range map[string]*backupformat.Recovery{
 		"[production/live/etcd/nightly.u1 false]": {Backup: "live/etcd/nightly.u1"}, "compete": {Problem: "2 timelines compete"}, "no backup of live/etcd": {},
 	} {
-		catalogs.Result.Recovery = recovery
+		catalogs.Result.Check.Recovery = recovery
 		checkResolve(t, sess, "demo", Request{Store: "production"}, want)
 	}
 	if s := catalogs.LastSelection; s.Dir() != "live/etcd/" || fmt.Sprint(s.Exclude) != "[c9]" || !s.At.IsZero() {
@@ -180,7 +180,7 @@ func TestResolveKnowsAllStores(t *testing.T) {
 	plugintest.Must(t, sess.Status().Update(t.Context(), old))
 	catalogs.Entries["former"] = []backupformat.CatalogEntry{{Name: "prod/demo/without-object.u1"}}
 	checkResolve(t, sess, "demo", Request{Backup: "without-object"}, "[former/prod/demo/without-object.u1 false]")
-	catalogs.Result.Recovery = &backupformat.Recovery{}
+	catalogs.Result.Check.Recovery = &backupformat.Recovery{}
 	checkResolve(t, sess, "demo", Request{Moment: Moment{Revision: 5}}, "main has no backup")
 	plugintest.RequireOutput(t, sess, "kubectl quorate backups demo --store former")
 }

@@ -38,8 +38,8 @@ func (o Observation) reportFindResult(job Job) Decision {
 	if job.FailedWith(reason.NoBackup, reason.NotTrusted, reason.BrokenManifest, reason.Damaged) {
 		return o.reportNotInherited(describeFailure(job))
 	}
-	if job.Result != nil && job.Result.Manifest != nil {
-		m := job.Result.Manifest
+	if job.Result != nil && job.Result.Find.Manifest != nil {
+		m := job.Result.Find.Manifest
 		return Decision{Outcome: OutcomeComplete, Manifest: m, Reason: reason.Complete, Message: message.Newf(
 			"%s is the backup of %s, with every write up to revision %d. This object inherited it from an earlier EtcdBackup.",
 			o.Location, m.CreatedAt.UTC().Format(time.RFC3339), m.Revision)}

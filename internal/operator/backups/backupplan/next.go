@@ -41,7 +41,7 @@ func Next(o Observation) Decision {
 func (o Observation) planSave() Decision {
 	switch o.SaveJob.State {
 	case state.JobSucceeded:
-		return o.reportSucceededJob(o.SaveJob.Result)
+		return o.reportSucceededJob(cmp.Or(o.SaveJob.Result, &backupformat.Result{}).Save)
 	case state.JobFailed:
 		if o.LateFindJob != nil {
 			return o.planLateFind(*o.LateFindJob)
@@ -146,7 +146,8 @@ func (o Observation) planLateFind(job Job) Decision {
 	d := Decision{Reason: reason.FindingData, Message: message.Newf("The result of the backup's Job is unknown. A Job looks for the backup at %s", o.Location)}
 	switch job.State {
 	case state.JobSucceeded:
-		return o.reportSucceededJob(job.Result)
+		found := cmp.Or(job.Result, &backupformat.Result{}).Find
+		return o.reportSucceededJob(backupformat.SaveResult{Manifest: found.Manifest})
 	case state.JobFailed:
 		return o.reportFailedJob()
 	case state.JobRunning:
@@ -160,8 +161,8 @@ func (o Observation) planLateFind(job Job) Decision {
 	return d
 }
 
-func (o Observation) reportSucceededJob(r *backupformat.Result) Decision {
-	if r == nil || r.Manifest == nil {
+func (o Observation) reportSucceededJob(r backupformat.SaveResult) Decision {
+	if r.Manifest == nil {
 		return fail(reason.Failed, message.Newf("The Job succeeded but reported no result, so it is not known whether %s is complete", o.Location).
 			Advise(o.fill(advice.MakeNewBackup)))
 	}

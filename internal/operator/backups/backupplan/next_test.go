@@ -73,13 +73,13 @@ func (o *Observation) applyInput(key, value string) (err error) {
 		why, message, _ := strings.Cut(value, ": ")
 		o.Inherited.FindJob.Result = &backupformat.Result{Reason: backupformat.Reason(why), Message: message}
 	case "found":
-		ensureResult(&o.Inherited.FindJob).Manifest = &backupformat.Manifest{Revision: 2, CreatedAt: time.Date(2026, 11, 28, 3, 0, 0, 0, time.UTC)}
+		ensureResult(&o.Inherited.FindJob).Find.Manifest = &backupformat.Manifest{Revision: 2, CreatedAt: time.Date(2026, 11, 28, 3, 0, 0, 0, time.UTC)}
 	case "late-find":
 		o.LateFindJob = &Job{State: state.JobState(value)}
 	case "late-found":
-		o.LateFindJob = &Job{State: state.JobSucceeded, Result: &backupformat.Result{Manifest: &backupformat.Manifest{Revision: 42}}}
+		o.LateFindJob = &Job{State: state.JobSucceeded, Result: &backupformat.Result{Find: backupformat.FindResult{Manifest: &backupformat.Manifest{Revision: 42}}}}
 	case "name-reused":
-		ensureResult(&o.SaveJob).NameReused = true
+		ensureResult(&o.SaveJob).Save.NameReused = true
 	case "too-late":
 		o.Schedule, o.TooLate = "daily", true
 	case "touched":
@@ -130,9 +130,9 @@ func (o *Observation) applyInput(key, value string) (err error) {
 		why, message, _ := strings.Cut(value, ": ")
 		ensureResult(&o.SaveJob).Reason, ensureResult(&o.SaveJob).Message = backupformat.Reason(why), message
 	case "verified":
-		ensureResult(&o.SaveJob).Manifest = &backupformat.Manifest{Revision: 42, Verification: backupformat.Verification(value)}
+		ensureResult(&o.SaveJob).Save.Manifest = &backupformat.Manifest{Revision: 42, Verification: backupformat.Verification(value)}
 	case "confirmed":
-		ensureResult(&o.SaveJob).Manifest.ConfirmedBy = value
+		ensureResult(&o.SaveJob).Save.Manifest.ConfirmedBy = value
 	case "erasing":
 		o.EraseJob.Name, o.EraseJob.State = "nightly-delete", state.JobState(value)
 	case "erasing-told":

@@ -40,7 +40,9 @@ func TestRestoreMoment(t *testing.T) {
 		c, schedule := newFormedCluster(), &v1alpha1.EtcdBackupSchedule{}
 		schedule.Name, schedule.Spec = "nightly", v1alpha1.EtcdBackupScheduleSpec{ClusterName: "demo", StoreName: "main", Archive: &v1alpha1.Archive{}}
 		sess := plugintest.NewSession(t, nil, c, schedule, plugintest.NewStore("main"))
-		catalogs := &plugintest.Catalogs{Entries: map[string][]backupformat.CatalogEntry{"main": {base}}, Result: backupformat.Result{Recovery: &test.recovery}}
+		catalogs := &plugintest.Catalogs{Entries: map[string][]backupformat.CatalogEntry{"main": {base}}, Result: backupformat.Result{Check: backupformat.CheckResult{
+			Recovery: &test.recovery,
+		}}}
 		catalogs.Serve(t, sess)
 		o := restoreOptions{request: test.request}
 		source, message := "", fmt.Sprint(o.resolve(t.Context(), sess, c))

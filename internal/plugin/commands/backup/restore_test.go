@@ -325,7 +325,7 @@ func TestRestoreNewestInStore(t *testing.T) {
 	hasJobSettings := func(job *v1alpha1.JobTemplate) bool { return job != nil && job.PriorityClassName == "backups" }
 	sess := plugintest.NewSession(t, nil, c, schedule, plugintest.NewStore("main"))
 	catalogs := plugintest.Catalogs{Entries: map[string][]backupformat.CatalogEntry{"main": {{Name: name, CreatedAt: time.Now()}}}}
-	catalogs.Result.Recovery = &backupformat.Recovery{Backup: name}
+	catalogs.Result.Check.Recovery = &backupformat.Recovery{Backup: name}
 	catalogs.Serve(t, sess)
 	options := restoreOptions{request: storejob.Request{Store: "main"}, into: "copy"}
 	plugintest.Must(t, options.resolve(t.Context(), sess, c))

@@ -197,7 +197,9 @@ func TestListShowsRecovery(t *testing.T) {
 	} {
 		c := plugintest.NewCluster("")
 		c.Spec.StoreName, c.Spec.Bootstrap = "moved", &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{StoreName: "main", At: "2026-12-01T00:00:00Z"}}
-		sess, catalogs := newSession(t, backupformat.Result{Recovery: &test.recovery}, c, plugintest.NewStore("main"), plugintest.NewStore("moved"))
+		sess, catalogs := newSession(t, backupformat.Result{Check: backupformat.CheckResult{
+			Recovery: &test.recovery,
+		}}, c, plugintest.NewStore("main"), plugintest.NewStore("moved"))
 		plugintest.Must(t, run(t.Context(), sess, options{format: test.format, timeout: time.Minute}))
 		plugintest.RequireOutput(t, sess, test.want, "--store moved")
 		if s := catalogs.LastSelection; s.At.IsZero() || s.NewCluster != "prod/demo" {
@@ -239,7 +241,7 @@ func TestListShowsPeriods(t *testing.T) {
 	base := entries[0]
 	base.Period = &backupformat.Period{From: base.CreatedAt, To: base.CreatedAt.Add(time.Hour), FirstRevision: 42, LastRevision: 90}
 	recovery := &backupformat.Recovery{Backup: base.Name, Point: &backupformat.Point{Revision: 90, Time: base.Period.To}}
-	sess, catalogs := newSession(t, backupformat.Result{Recovery: recovery}, plugintest.NewStore("main"))
+	sess, catalogs := newSession(t, backupformat.Result{Check: backupformat.CheckResult{Recovery: recovery}}, plugintest.NewStore("main"))
 	catalogs.Entries["main"] = []backupformat.CatalogEntry{base, entries[1]}
 	plugintest.Must(t, run(t.Context(), sess, options{cluster: "demo", timeout: time.Minute}))
 	plugintest.RequireOutput(t, sess, "prod/demo c2 2026-11-28T03:00:03Z 2026-11-28T04:00:02Z 42-90", "the archive up to 2026-11-28T04:00:02.5Z")
@@ -270,7 +272,7 @@ func TestRecoveryOfTwoHistories(t *testing.T) {
 		Problem: "two histories", Reason: backupformat.CompetingTimelines, Advice: []string{"BootstrapArchivedHistory", "BootstrapOtherHistory"},
 		Histories: &backupformat.Point{Time: time.Date(2026, 11, 28, 3, 0, 2, 0, time.UTC), OtherHistory: "newest.u3"},
 	}
-	sess, _ := newSession(t, backupformat.Result{Recovery: recovery}, plugintest.NewStore("main"))
+	sess, _ := newSession(t, backupformat.Result{Check: backupformat.CheckResult{Recovery: recovery}}, plugintest.NewStore("main"))
 	plugintest.Must(t, run(t.Context(), sess, options{cluster: "demo", timeout: time.Minute}))
 	plugintest.RequireOutput(t, sess, "etcdcluster.etcd.quorate.dev demo ", `"at":"2026-11-28T03:00:02Z"`, `"storedName":"newest.u3"`)
 }

@@ -31,7 +31,7 @@ func TestListPredictsEmptyStart(t *testing.T) {
 	} {
 		result := backupformat.Result{}
 		if test.lookAlike != "" {
-			result.LookAlikes.Accepted = []backupformat.LookAlike{{Namespace: test.lookAlike, Cluster: "demo", LastBackup: entries[0].CreatedAt}}
+			result.Fetch.LookAlikes.Accepted = []backupformat.LookAlike{{Namespace: test.lookAlike, Cluster: "demo", LastBackup: entries[0].CreatedAt}}
 		}
 		sess, catalogs := newSession(t, result, plugintest.NewStore("main"))
 		catalogs.Entries["main"], sess.In = nil, strings.NewReader("# A manifest.\n"+fmt.Sprintf(manifests, test.policy))

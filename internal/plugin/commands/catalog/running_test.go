@@ -18,10 +18,10 @@ func TestListKeepsRunningTimeline(t *testing.T) {
 		c := plugintest.NewCluster("")
 		c.Spec.StoreName, c.Spec.Bootstrap = "main", &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{ClusterNamespace: "former"}}
 		c.Status.ClusterID = running
-		sess, _ := newSession(t, backupformat.Result{Recovery: &backupformat.Recovery{
+		sess, _ := newSession(t, backupformat.Result{Check: backupformat.CheckResult{Recovery: &backupformat.Recovery{
 			Problem: `clusterNamespace bypasses b2. Adding exclude: ["b2"] gives up its writes`, Reason: backupformat.CompetingTimelines,
 			Advice: []string{advice.SelectOwnNewest.Name, advice.ExcludeFromRestore.Name}, Choice: &backupformat.Choice{Exclude: []string{"b2"}},
-		}}, c, plugintest.NewStore("main"))
+		}}}, c, plugintest.NewStore("main"))
 
 		plugintest.Must(t, run(t.Context(), sess, options{timeout: time.Minute}))
 		plugintest.RequireOutput(t, sess, "would stop", `"clusterNamespace":null`)
