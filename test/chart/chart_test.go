@@ -54,6 +54,7 @@ func TestPolicyIsBound(t *testing.T) {
 		" name: quorate-retain-volumes-own\n", " policyName: quorate-retain-volumes-own\n",
 		" name: quorate-warn-wildcards-own\n", " policyName: quorate-warn-wildcards-own\n",
 		" name: quorate-protect-cas-own\n", " policyName: quorate-protect-cas-own\n", " selector: {}\n",
+		" name: quorate-protect-volumes-own\n", " policyName: quorate-protect-volumes-own\n",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the chart lacks %q", want)

@@ -70,6 +70,83 @@ metadata:
     app.kubernetes.io/managed-by: kustomize
     app.kubernetes.io/name: quorate
     app.kubernetes.io/part-of: quorate
+  name: quorate-protect-volumes
+spec:
+  failurePolicy: Ignore
+  matchConditions:
+  - expression: oldObject.metadata.labels['etcd.quorate.dev/cluster'] == params.metadata.name
+      && oldObject.metadata.?annotations['etcd.quorate.dev/formed'].orValue('') !=
+      ''
+    name: data-of-this-cluster
+  matchConstraints:
+    objectSelector:
+      matchExpressions:
+      - key: etcd.quorate.dev/cluster
+        operator: Exists
+    resourceRules:
+    - apiGroups:
+      - ""
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - persistentvolumeclaims
+  paramKind:
+    apiVersion: etcd.quorate.dev/v1alpha1
+    kind: EtcdCluster
+  validations:
+  - expression: variables.terminating || variables.hasFormerOwner || variables.isAllowed
+      || variables.risk == ''
+    messageExpression: '''This PVC may have the last copy of its data, because EtcdCluster
+      "'' + params.metadata.name + ''" '' + variables.risk + ''. '' + ''To remove
+      the cluster, delete the EtcdCluster first. To delete only this PVC and lose
+      its data, first run: '' + ''kubectl annotate --overwrite pvc -n '' + request.namespace
+      + '' '' + oldObject.metadata.name + '' etcd.quorate.dev/allow-deletion=true'''
+    reason: Forbidden
+  variables:
+  - expression: has(oldObject.metadata.deletionTimestamp) || has(params.metadata.deletionTimestamp)
+      || has(namespaceObject.metadata.deletionTimestamp)
+    name: terminating
+  - expression: oldObject.metadata.?ownerReferences.orValue([]).exists(owner, owner.kind
+      == 'EtcdCluster' && owner.uid != params.metadata.uid)
+    name: hasFormerOwner
+  - expression: oldObject.metadata.?annotations['etcd.quorate.dev/allow-deletion'].orValue('')
+    name: permission
+  - expression: variables.permission == 'true' || variables.permission == 'if-unchanged'
+      && request.?options.?preconditions.?resourceVersion.hasValue()
+    name: isAllowed
+  - expression: 'oldObject.metadata.?annotations[''etcd.quorate.dev/superseded-by-epoch''].hasValue()
+      ? ''keeps it for the rollback of a restore'' : params.spec.?hibernated.orValue(false)
+      ? ''is hibernated'' : params.?status.?conditions.orValue([]).exists(c, c.type
+      == ''QuorumAvailable'' && c.status == ''True'') ? '''' : ''reports no quorum'''
+    name: risk
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/component: api
+    app.kubernetes.io/managed-by: kustomize
+    app.kubernetes.io/name: quorate
+    app.kubernetes.io/part-of: quorate
+  name: quorate-protect-volumes
+spec:
+  paramRef:
+    parameterNotFoundAction: Allow
+    selector: {}
+  policyName: quorate-protect-volumes
+  validationActions:
+  - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/component: api
+    app.kubernetes.io/managed-by: kustomize
+    app.kubernetes.io/name: quorate
+    app.kubernetes.io/part-of: quorate
   name: quorate-retain-volumes
 spec:
   failurePolicy: Fail

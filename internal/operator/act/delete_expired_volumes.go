@@ -27,7 +27,7 @@ func (a *Actor) deleteOldVolumes(ctx context.Context, s *Scope, step action.Dele
 		if err := a.checkPVCExpired(s.Cluster, pvc); err != nil {
 			return err
 		}
-		if err := a.deleteIfUnchanged(ctx, pvc); err != nil {
+		if err := a.deletePVC(ctx, pvc); err != nil {
 			return err
 		}
 	}

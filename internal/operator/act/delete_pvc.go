@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/admission"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -41,7 +42,7 @@ func (a *Actor) deleteStalePVC(ctx context.Context, s *Scope, step action.Delete
 // a PVC only when no pod uses it. Either may be nil.
 func (a *Actor) deletePVCAndPod(ctx context.Context, pvc *corev1.PersistentVolumeClaim, pod *corev1.Pod) error {
 	if pvc != nil && pvc.DeletionTimestamp == nil {
-		if err := a.deleteIfUnchanged(ctx, pvc); err != nil {
+		if err := a.deletePVC(ctx, pvc); err != nil {
 			return err
 		}
 	}
@@ -52,6 +53,29 @@ func (a *Actor) deletePVCAndPod(ctx context.Context, pvc *corev1.PersistentVolum
 		return fmt.Errorf("delete pod %q: %w", pod.Name, err)
 	}
 	return nil
+}
+
+// allowIfUnchanged is the operator's value of AnnotationAllowDeletion. It allows only a delete request with a
+// resourceVersion precondition, so a PVC stays protected from users if the operator crashes or its deletion fails.
+const allowIfUnchanged = "if-unchanged"
+
+// deletePVC deletes a PVC if it is unchanged since it was read and checked. It first annotates a PVC with data for
+// config/crd/policy/protect_volumes.yaml. The patch has an optimistic lock, and the deletion has the patched
+// resourceVersion as its precondition, so any other write in between causes a conflict.
+func (a *Actor) deletePVC(ctx context.Context, pvc *corev1.PersistentVolumeClaim) error {
+	hasData := pvc.Annotations[v1alpha1.AnnotationFormed] != ""
+	permission := pvc.Annotations[v1alpha1.AnnotationAllowDeletion]
+	isAllowed := permission == "true" || permission == allowIfUnchanged
+
+	if hasData && !isAllowed {
+		err := a.annotatePVC(ctx, pvc, func(annotations map[string]string) { annotations[v1alpha1.AnnotationAllowDeletion] = allowIfUnchanged })
+		// Another policy may deny all updates of the PVC. A cluster with a quorum can still replace its member.
+		if client.IgnoreNotFound(err) != nil && !admission.IsDenial(err) {
+			return err
+		}
+	}
+
+	return a.deleteIfUnchanged(ctx, pvc)
 }
 
 // checkPVCIsStale returns an error if the PVC's annotations or the agent show that the volume belongs to a listed
