@@ -57,6 +57,7 @@ func TestCatalog(t *testing.T) {
 			"does not name what it patches": patchPattern.MatchString(a.Command) &&
 				!regexp.MustCompile(`spec\.|status\.|metadata\.|stringData\.|field|key|reclaim policy`).MatchString(a.Text),
 			"deletes a PVC without a warning": regexp.MustCompile(`delete (pvc|pv)\b`).MatchString(a.Command) && !a.DeletesData,
+			"deletes a protected PVC":         strings.Contains(a.Command, "delete pvc") && !strings.Contains(a.Command, "/allow-deletion=true && "),
 			"has a stray brace or period":     strings.ContainsAny(a.Text, "{}") || strings.Contains(a.Text, ".."),
 		} {
 			if isFound {

@@ -1,7 +1,17 @@
 package advice
 
-// deleteVolumes does not wait for the PVCs, because they stay until their pods are gone.
-var deleteVolumes = kubectl("delete pvc {pvcs...} --wait=false && kubectl -n {namespace} delete pod {pods...}")
+// deletePVCs first overrides the admission policy that protects the last copy of the data. It does not wait for the
+// PVCs, because they stay until their pods are gone.
+func deletePVCs(e *entry) {
+	kubectl("annotate --overwrite pvc {pvcs...} " + group + "/allow-deletion=true")(e)
+	kubectl("delete pvc {pvcs...} --wait=false")(e)
+}
+
+// deleteVolumes deletes PVCs and their pods.
+func deleteVolumes(e *entry) {
+	deletePVCs(e)
+	kubectl("delete pod {pods...}")(e)
+}
 
 // Members and their volumes.
 var (
@@ -40,7 +50,7 @@ var (
 	DiscardVolume = define("DiscardVolume", "Only if nobody needs the data of PVC {pvcs...}, or its PersistentVolume has the reclaim policy Retain, "+
 		"give {pods...} a new volume", deleteVolumes, deletes("PVC {pvcs...}"))
 	DeleteUnusedPVCs = define("DeleteUnusedPVCs", "Only if nobody needs the data of PVC {pvcs...}, or its volume is gone, delete it",
-		kubectl("delete pvc {pvcs...} --wait=false"), deletes("all data on those volumes"))
+		deletePVCs, deletes("all data on those volumes"))
 	ReleaseDeletedPVCs = define("ReleaseDeletedPVCs", "To let the deletion of the PVCs finish, delete the pods of {pods...}", kubectl("delete pod {pods...}"),
 		deletes("the data on those volumes"))
 

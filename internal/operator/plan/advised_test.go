@@ -66,11 +66,12 @@ var effects = []struct {
 	{annotation + `source-stopped(?:-|=(\S+))`, "move sourceStopped=$1", nil},
 	{annotation + `target-stopped=(\S+)`, "move targetStopped=$1", nil},
 	{`annotate --overwrite pvc (\S+) etcd.quorate.dev/formed=(\w+)`, "member $3 marked=$2", findPVC},
+	{`annotate --overwrite pvc (.+) etcd.quorate.dev/allow-deletion=true`, "", unprotectPVCs},
 	{`label --overwrite pvc (.+)`, "restore labelled", findUnlabeledPVCs},
 	{`label secret (\S+) etcd.quorate.dev/ca-`, "", unprotectCA},
 
 	{`delete pod (\S+)`, "member $1 deleted", findPod},
-	{`delete pvc (\S+) --wait=false`, "member $2 claim=leaving", findPVC},
+	{`delete pvc (\S+) --wait=false`, "member $2 claim=leaving", findUnprotectedPVC},
 	{`delete secret (\S+)`, "certificates deleted=$1", findUnprotectedSecret},
 	{`delete (Service) (\S+)`, "object $1/$2 Missing", nil},
 	{`delete job.batch (\S+)`, "origin sending= failure= trouble=", findSendJob},
@@ -341,6 +342,20 @@ func unprotectCA(s *story, secret string) []string {
 // findUnprotectedSecret stands for the admission policy that refuses to delete a CA.
 func findUnprotectedSecret(s *story, name string) []string {
 	return foundIf(!strings.HasSuffix(name, "-ca") || name == s.unprotectedCA)
+}
+
+func unprotectPVCs(s *story, names string) []string {
+	s.unprotectedPVCs = strings.Fields(names)
+	return foundIf(!slices.ContainsFunc(s.unprotectedPVCs, func(name string) bool { return findPVC(s, name) == nil }))
+}
+
+// findUnprotectedPVC stands for the admission policy that protects the last copy of the data. It is stricter, because
+// a quorum may be lost before the user runs a command.
+func findUnprotectedPVC(s *story, name string) []string {
+	if !slices.Contains(s.unprotectedPVCs, name) {
+		return nil
+	}
+	return findPVC(s, name)
 }
 
 // awaitReason lets the operator work, as the next part of a command starts only afterwards.

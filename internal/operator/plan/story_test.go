@@ -83,6 +83,8 @@ type story struct {
 	awaited string
 	// unprotectedCA is the Secret that has lost the label of a CA.
 	unprotectedCA string
+	// unprotectedPVCs are those that the last annotate command allows to be deleted.
+	unprotectedPVCs []string
 }
 
 // applyInput applies the input lines of a command. Advice is what the user could read before the first of them.
