@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/admission"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
@@ -397,7 +398,10 @@ func (m *move) deleteVolumes(ctx context.Context, hadTarget bool) error {
 		}
 		for _, name := range m.record.NewCAs {
 			ca := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: m.sess.Namespace, Name: name}}
-			err = cmp.Or(err, client.IgnoreNotFound(m.sess.Delete(ctx, ca))) // The policy that guards CAs may lag, so this is retried.
+			err = cmp.Or(err, client.IgnoreNotFound(m.sess.Delete(ctx, ca)))
+		}
+		if admission.IsDenial(err) { // The policies that guard PVCs and CAs read from a cache, which may still have the EtcdCluster.
+			return err.Error(), false, nil
 		}
 		return "Deleting the volumes of " + m.manifest.Name + ".", err == nil && m.sess.CheckNameAvailable(ctx, m.manifest) == nil, err
 	})

@@ -2,6 +2,7 @@ package importer
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"go.uber.org/zap"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -187,6 +189,29 @@ func TestOldQuestionOfUndo(t *testing.T) {
 	f.requireWritable(false)
 	f.must(f.run(importStatefulSet))
 	f.requireRedirected()
+}
+
+// TestUndoWaitsForVolumePolicy verifies that a deletion is retried while the admission policy still sees the deleted EtcdCluster.
+func TestUndoWaitsForVolumePolicy(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, "a")
+	f.runUntilStopped(importStatefulSet)
+
+	wasDenied := false
+	f.onWrite = func(o client.Object) error {
+		if _, isPVC := o.(*corev1.PersistentVolumeClaim); !isPVC || wasDenied {
+			return nil
+		}
+		wasDenied = true
+		denial := errors.New("ValidatingAdmissionPolicy 'quorate-protect-volumes' with binding 'quorate-protect-volumes' denied request")
+		return apierrors.NewForbidden(corev1.Resource("persistentvolumeclaims"), o.GetName(), denial)
+	}
+	f.must(f.run(importStatefulSet + " --undo"))
+
+	err := f.api.Get(t.Context(), client.ObjectKey{Namespace: f.sess.Namespace, Name: "data-demo-0"}, &corev1.PersistentVolumeClaim{})
+	if !wasDenied || !apierrors.IsNotFound(err) {
+		t.Errorf("denied: %t, and reading the PVC returned %v", wasDenied, err)
+	}
 }
 
 // TestSourceReturnsEmpty verifies both ways forward after a loss of the source's data that nothing has announced.
