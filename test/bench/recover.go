@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -29,8 +30,12 @@ func (d *backupBench) measureRecovery(ctx context.Context) error {
 
 // loseQuorum destroys the volumes of all members but the first, and waits until the operator reports the loss.
 func (s *benchCluster) loseQuorum(ctx context.Context) error {
+	allowDeletion := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"metadata":{"annotations":{%q:"true"}}}`, v1alpha1.AnnotationAllowDeletion))
 	for ordinal := 1; ordinal < replicas; ordinal++ {
 		pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: memberPVCName(s.name(), ordinal), Namespace: namespace}}
+		if err := s.b.Patch(ctx, pvc, allowDeletion); err != nil {
+			return err
+		}
 		if err := s.b.Delete(ctx, pvc); err != nil {
 			return err
 		}

@@ -127,6 +127,7 @@ func testOneVolumeFromSnapshot(t *testing.T) {
 
 	c.update(withHibernated(true))
 	c.waitForHibernated()
+	c.unprotectPVC(pvc.Name)
 	c.remove(&pvc)
 	c.waitForDeletion(&pvc)
 	c.createLocalPVC(filepath.Join(dir, "copy"), pvc)

@@ -94,3 +94,11 @@ func (ns *namespace) unprotectCAs(names ...string) {
 		updateObject(ns, name, &corev1.Secret{}, func(secret *corev1.Secret) { delete(secret.Labels, v1alpha1.LabelCA) })
 	}
 }
+
+// unprotectPVC overrides the admission policy that rejects the deletion of the last copy of the data.
+func (ns *namespace) unprotectPVC(name string) {
+	ns.t.Helper()
+	updateObject(ns, name, &corev1.PersistentVolumeClaim{}, func(pvc *corev1.PersistentVolumeClaim) {
+		metav1.SetMetaDataAnnotation(&pvc.ObjectMeta, v1alpha1.AnnotationAllowDeletion, "true")
+	})
+}

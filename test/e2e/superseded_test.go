@@ -68,6 +68,7 @@ func TestSupersededVolumeNeverServes(t *testing.T) {
 		followed := cure.Follow(t, advice.ReturnVolume).Reached(readMessage(stalled, v1alpha1.ConditionStalled))
 
 		kubectl(t, "patch", "pv", volume, "--type", "merge", "-p", `{"spec":{"claimRef":{"name":"data-demo-0","uid":null,"resourceVersion":null}}}`)
+		ns.unprotectPVC("data-demo-0")
 		kubectl(t, "-n", ns.name, "delete", "pvc", "data-demo-0", "--wait=false")
 		kubectl(t, "-n", ns.name, "delete", "pod", "demo-0")
 		ready := c.waitForReady()
@@ -172,6 +173,7 @@ func (c *restoredCluster) deleteNewPVCs() {
 	for name := range c.pvcAnnotations() {
 		if _, isOld := c.annotationsBefore[name]; !isOld {
 			pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: name}}
+			c.unprotectPVC(name)
 			c.remove(pvc)
 			c.waitForDeletion(pvc)
 		}
