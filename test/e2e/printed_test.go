@@ -55,13 +55,12 @@ func TestPrintedCommandsCure(t *testing.T) {
 
 // TestPrintedCommandsCureNodes is TestPrintedCommandsCure for the faults of nodes, which need exclusive use of the Kubernetes.
 func TestPrintedCommandsCureNodes(t *testing.T) {
-	defer forgetNodes(t)
 	for fault, plays := range map[string]incidents{
 		"unschedulable": {"taint": (*incident).closedNode},
 		"node":          {"lost": (*incident).lostNode},
 		"quorum":        {"nodes": (*incident).lostNodes},
 	} {
-		t.Run(fault, func(t *testing.T) { plays.run(t, forgetNodes) })
+		t.Run(fault, func(t *testing.T) { plays.run(t, func(*testing.T) {}) })
 	}
 }
 

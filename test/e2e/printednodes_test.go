@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -25,14 +24,6 @@ func (i *incident) removeTaintOnCleanup(node, key string) (remove func()) {
 	}
 	i.t.Cleanup(remove)
 	return remove
-}
-
-// forgetNodes restarts the shared operator. It would remember the taint of an earlier incident for five minutes, and spread the
-// members of a new cluster less strictly.
-func forgetNodes(t *testing.T) {
-	t.Helper()
-	kubectl(t, "-n", systemNamespace, "rollout", "restart", "deployment", operatorName)
-	kubectl(t, "-n", systemNamespace, "rollout", "status", "deployment", operatorName, "--timeout=2m")
 }
 
 // runAndDetach runs a command of the plugin that waits for the user's next step, and ends the wait as Ctrl-C would.

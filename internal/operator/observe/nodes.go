@@ -17,13 +17,15 @@ import (
 const (
 	// nodeCacheTTL can be long, because the list only shows whether there are enough nodes and how large they are.
 	nodeCacheTTL = 5 * time.Minute
-	nodePageSize = 100
+	// newClusterNodeTTL applies while the spread of a new cluster is chosen. That choice lasts, because volumes may pin the members.
+	newClusterNodeTTL = 2 * time.Second
+	nodePageSize      = 100
 	// maxNodes limits how many nodes are read. It is the largest cluster size that Kubernetes supports.
 	maxNodes = 5000
 )
 
-// NodeCache caches the Kubernetes nodes for five minutes, and reads only as many pages as its callers need. The zero
-// value is ready to use, and it is safe for concurrent use.
+// NodeCache caches the Kubernetes nodes for up to five minutes, and reads only as many pages as its callers need. The
+// zero value is ready to use, and it is safe for concurrent use.
 type NodeCache struct {
 	mu            sync.Mutex
 	listedAt      time.Time
@@ -35,9 +37,12 @@ type NodeCache struct {
 
 // countEligibleNodes returns how many nodes can run a member, up to spec.replicas. It returns 0 if the number is
 // unknown, so a missing permission to list nodes does not block the reconcile.
-func (o *Observer) countEligibleNodes(ctx context.Context, c *v1alpha1.EtcdCluster) int {
+func (o *Observer) countEligibleNodes(ctx context.Context, c *v1alpha1.EtcdCluster, hasStatefulSet bool) int {
 	if o.Nodes == nil || c.Spec.Replicas < 2 {
 		return 0
+	}
+	if !hasStatefulSet {
+		o.Nodes.expire(o.Now(), newClusterNodeTTL)
 	}
 	count, _ := o.Nodes.countMatching(ctx, o.Live, o.Now(), int(c.Spec.Replicas), func(node *corev1.Node) bool { return resource.IsNodeEligible(c, node) })
 	return count
@@ -75,13 +80,24 @@ func (n *NodeCache) countMatching(ctx context.Context, live client.Reader, now t
 	}
 }
 
+// expire empties the cache if it is at least as old as ttl.
+func (n *NodeCache) expire(now time.Time, ttl time.Duration) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.expireLocked(now, ttl)
+}
+
+func (n *NodeCache) expireLocked(now time.Time, ttl time.Duration) {
+	if now.Sub(n.listedAt) >= ttl {
+		n.listedAt, n.nodes, n.continueToken, n.complete, n.listFailed = now, nil, "", false, false
+	}
+}
+
 // listFrom returns the nodes from offset on, and whether the list is complete. It reads more pages if necessary.
 func (n *NodeCache) listFrom(ctx context.Context, live client.Reader, now time.Time, offset int) (nodes []corev1.Node, complete bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if now.Sub(n.listedAt) >= nodeCacheTTL {
-		n.listedAt, n.nodes, n.continueToken, n.complete, n.listFailed = now, nil, "", false, false
-	}
+	n.expireLocked(now, nodeCacheTTL)
 	for len(n.nodes) <= offset && len(n.nodes) < maxNodes && !n.complete && !n.listFailed {
 		n.readNextPage(ctx, live)
 	}

@@ -76,10 +76,26 @@ func TestNodesAreCounted(t *testing.T) {
 		o := &Observer{Live: &c.lister, Nodes: &NodeCache{}, Now: func() time.Time { return now }}
 		cluster := newCluster(func(e *v1alpha1.EtcdCluster) { e.Spec.PodTemplate = c.template })
 		for range 2 { // The second call must use the cache.
-			if got := o.countEligibleNodes(t.Context(), cluster); got != c.want || c.lister.pagesRead != c.wantPages {
+			if got := o.countEligibleNodes(t.Context(), cluster, false); got != c.want || c.lister.pagesRead != c.wantPages {
 				t.Errorf("%s: %d nodes after %d pages, want %d after %d", name, got, c.lister.pagesRead, c.want, c.wantPages)
 			}
 		}
+	}
+}
+
+// TestNewClusterSeesCurrentNodes verifies that the spread of a new cluster is not chosen from the list of an earlier one.
+func TestNewClusterSeesCurrentNodes(t *testing.T) {
+	t.Parallel()
+	lister, clock := &fakeNodeLister{nodes: 1}, now
+	o := &Observer{Live: lister, Nodes: &NodeCache{}, Now: func() time.Time { return clock }}
+	o.countEligibleNodes(t.Context(), newCluster(), true)
+
+	lister.nodes, clock = 3, now.Add(10*time.Second)
+	if got := o.countEligibleNodes(t.Context(), newCluster(), true); got != 1 {
+		t.Errorf("a running cluster sees %d nodes, want the cached one", got)
+	}
+	if got := o.countEligibleNodes(t.Context(), newCluster(), false); got != 3 {
+		t.Errorf("a new cluster sees %d of 3 nodes", got)
 	}
 }
 

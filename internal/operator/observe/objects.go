@@ -28,7 +28,7 @@ func (o *Observer) observeObjects(ctx context.Context, c *v1alpha1.EtcdCluster, 
 		return err
 	}
 	input.ImageRecord = record
-	input.Nodes = o.countEligibleNodes(ctx, c)
+	input.Nodes = o.countEligibleNodes(ctx, c, input.StatefulSet != nil)
 	input.SerialEvictions = o.needsSerialEvictions(ctx, res)
 	input.Restart = res.observeRestartRequests(c, input)
 	res.observeVersion(c, input)
