@@ -24,6 +24,9 @@ const (
 	// CertificateAuthorityLost: the key of a certificate authority is missing or was replaced. Existing certificates stay
 	// valid, but cannot be renewed.
 	CertificateAuthorityLost Reason = "CertificateAuthorityLost"
+	// CertificateAuthorityUnusable: the cluster has not formed, and the Secret of a certificate authority exists but cannot
+	// sign. Quorate does not change it.
+	CertificateAuthorityUnusable Reason = "CertificateAuthorityUnusable"
 	// IssuingCertificates: certificates are being issued or renewed, or the kubelet has not updated them in the pods
 	// yet.
 	IssuingCertificates Reason = "IssuingCertificates"
@@ -33,6 +36,8 @@ const (
 	// For an EtcdBackup: a Secret or ServiceAccount that the backup needs is missing or invalid.
 	//
 	// For an EtcdBackupSchedule: a Secret or ServiceAccount that the store needs is missing or invalid.
+	//
+	// For an EtcdUser: its Secret has a password that etcd cannot use. Quorate does not replace it.
 	SecretInvalid Reason = "SecretInvalid"
 	// AuthorityChanged: a Secret has a certificate from a CA that the running members do not trust. The certificate is
 	// not used.

@@ -32,7 +32,7 @@ var sections = []section{
 		text: "An EtcdRestore has the condition `Complete`. While the restore runs, the condition also uses the reasons of the EtcdCluster.",
 	},
 	{
-		heading: "EtcdUser", table: "user",
+		heading: "EtcdUser", table: "user", label: "For an EtcdUser",
 		text: "An EtcdUser has the conditions `Ready` and `Stalled`. They also use `ClusterNotFound`, `Paused`, `Hibernated` and `NameTaken`. " +
 			"`AuthReady` and `Ready` of an EtcdCluster use these reasons too.",
 	},

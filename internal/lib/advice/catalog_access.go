@@ -24,7 +24,8 @@ var (
 	RenameUser             = define("RenameUser", "Apply the EtcdUser under another name, which also names its Secret, and remove this one")
 	AllowSecretMetadata    = define("AllowSecretMetadata", "Such keys can make other controllers copy the Secret. Remove them from spec.secretMetadata, "+
 		"or add them to spec.auth.userSecrets.allowedMetadataKeys of the EtcdCluster", patchCluster(`spec.auth.userSecrets.allowedMetadataKeys=[{keys...}]`))
-	RemoveWildcard = define("RemoveWildcard", "End spec.permissions[{index}].prefix before the *. For all keys, set spec.admin instead",
+	CorrectPassword = define("CorrectPassword", "Write another password into Secret {secret}, or remove its key password to get a random one")
+	RemoveWildcard  = define("RemoveWildcard", "End spec.permissions[{index}].prefix before the *. For all keys, set spec.admin instead",
 		kubectl("patch etcduser."+group+` {user} --type json -p '[{"op":"replace","path":"/spec/permissions/{index}/prefix","value":"{prefix}"}]'`))
 )
 

@@ -24,6 +24,10 @@ var (
 	DiscardReplacedCA = define("DiscardReplacedCA", "Only if the CA was replaced and has no backup, discard it, and request new CAs with the annotation "+
 		"etcd.quorate.dev/rotate-ca", kubectl("label secret {secret} "+group+"/ca-"), kubectl("delete secret {secret}"), rotateCAs, givesUp,
 		see("docs/certificates.md#a-ca-was-replaced-manually"))
+	CorrectCA = define("CorrectCA", "To use this CA, correct Secret {secrets...}. It needs the CA's certificate in tls.crt and in ca.crt, "+
+		"and its unencrypted key in tls.key", see("docs/certificates.md#a-ca-cannot-be-used"))
+	DiscardUnusableCA = define("DiscardUnusableCA", "If no client needs this CA, delete Secret {secret}, and Quorate creates a new CA",
+		kubectl("label secret {secret} "+group+"/ca-"), kubectl("delete secret {secret}"), deletes("that CA and its key"))
 	RepairSplitTrust = define("RepairSplitTrust", "If it does not join within a minute, make the members trust the same CAs again",
 		see("docs/certificates.md#a-ca-was-replaced-manually"))
 	ReloadCertificates = define("ReloadCertificates", "If this lasts for two minutes, restart {pods...}. Members keep their data", kubectl("delete pod {pods...}"))

@@ -55,6 +55,8 @@ type Report struct {
 	// RenewAt and NotAfter are the earliest renewal and expiry times among the Secret's certificates. They are zero if
 	// no certificate could be parsed.
 	RenewAt, NotAfter time.Time
+	// NotBefore is the time from which a CA's certificate is valid. It is zero for other Secrets.
+	NotBefore time.Time
 }
 
 // Expired reports whether any certificate in the Secret has expired.
@@ -110,7 +112,7 @@ func Assess(p Plan, secrets map[Kind]Content, now time.Time) Assessment {
 		}
 		a.Reports = append(a.Reports, r)
 		a.EarliestExpiry = earliestTime(a.EarliestExpiry, r.NotAfter)
-		a.NextCheck = earliestTime(a.NextCheck, futureOrZero(now, r.RenewAt), futureOrZero(now, r.NotAfter))
+		a.NextCheck = earliestTime(a.NextCheck, futureOrZero(now, r.NotBefore), futureOrZero(now, r.RenewAt), futureOrZero(now, r.NotAfter))
 	}
 	return a
 }
@@ -131,7 +133,7 @@ func assessCA(kind Kind, content Content, now time.Time) Report {
 	// Report the certificate even if the CA cannot sign, because its expiry still matters when its key is lost.
 	if certs, err := content.parseCertificates(KeyCert); err == nil {
 		r.Fingerprint = fingerprint(certs[0])
-		r.NotAfter = certs[0].NotAfter
+		r.NotBefore, r.NotAfter = certs[0].NotBefore, certs[0].NotAfter
 		r.RenewAt = renewAt(certs[0], CAValidity, 0)
 	}
 	_, err := parseCA(content, now)

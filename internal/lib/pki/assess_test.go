@@ -288,3 +288,16 @@ func TestCAFingerprint(t *testing.T) {
 		t.Error("another CA has the same fingerprint")
 	}
 }
+
+// TestFutureCAIsAssessedAgain verifies that a CA from a machine whose clock is ahead is used as soon as it is valid.
+func TestFutureCAIsAssessedAgain(t *testing.T) {
+	t.Parallel()
+	p, validFrom := newPlan(), startTime.Add(time.Minute).Truncate(time.Second)
+	secrets := map[pki.Kind]pki.Content{pki.ClientCA: must(pki.NewCA(p, pki.ClientCA, validFrom.Add(pki.Backdate)))(t)}
+	if a := pki.Assess(p, secrets, startTime); a.ReportFor(pki.ClientCA).Usable || !a.NextCheck.Equal(validFrom) {
+		t.Errorf("the CA is usable, or the next check is at %s instead of %s", a.NextCheck, validFrom)
+	}
+	if !pki.Assess(p, secrets, validFrom).ReportFor(pki.ClientCA).Usable {
+		t.Error("the CA is not usable once it is valid")
+	}
+}

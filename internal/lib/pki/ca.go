@@ -48,8 +48,8 @@ func parseCA(c Content, now time.Time) (*signingCA, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !pair.cert.IsCA || pair.cert.KeyUsage&x509.KeyUsageCertSign == 0 {
-		return nil, errors.New(KeyCert + ": is not a CA")
+	if err := checkMaySign(pair.cert); err != nil {
+		return nil, fmt.Errorf("%s: %w", KeyCert, err)
 	}
 	if now.Before(pair.cert.NotBefore) { // the clock was ahead when the CA was created
 		return nil, errors.New(notYetValidMessage(KeyCert, pair.cert.NotBefore))
@@ -65,6 +65,18 @@ func parseCA(c Content, now time.Time) (*signingCA, error) {
 		return nil, errors.New(KeyBundle + ": does not contain the CA in " + KeyCert)
 	}
 	return &signingCA{keyPair: pair, bundle: c[KeyBundle]}, nil
+}
+
+// checkMaySign applies the rules of x509.Certificate.CheckSignatureFrom, by which etcd accepts a CA. The key usage is
+// optional, and a certificate from before X.509 version 3 has no extensions at all.
+func checkMaySign(cert *x509.Certificate) error {
+	switch {
+	case cert.Version >= 3 && !cert.IsCA:
+		return errors.New("is not a CA: it lacks the basic constraint CA:TRUE")
+	case cert.KeyUsage != 0 && cert.KeyUsage&x509.KeyUsageCertSign == 0:
+		return errors.New("is not a CA: its key usage lacks keyCertSign")
+	}
+	return nil
 }
 
 // fingerprint returns the SHA-256 of a certificate in hexadecimal.

@@ -72,8 +72,8 @@ func (a *Actor) readSecret(ctx context.Context, s *Scope, name string) (*corev1.
 	return secret, nil
 }
 
-// generateSecretContent returns the new content of one Secret. It creates a CA only if neither the status nor any PVC
-// shows that the cluster has formed.
+// generateSecretContent returns the new content of one Secret. It creates a CA only if its Secret does not exist, and
+// neither the status nor any PVC shows that the cluster has formed. contents has an entry for each Secret that exists.
 func (a *Actor) generateSecretContent(ctx context.Context, s *Scope, kind pki.Kind, contents map[pki.Kind]pki.Content) (pki.Content, error) {
 	if !kind.IsCA() {
 		content, err := pki.Issue(s.PKI, kind, contents, a.Now())
@@ -82,8 +82,8 @@ func (a *Actor) generateSecretContent(ctx context.Context, s *Scope, kind pki.Ki
 		}
 		return content, nil
 	}
-	if pki.Assess(s.PKI, contents, a.Now()).ReportFor(kind).Usable {
-		return contents[kind], nil // The CA was repaired after the observation.
+	if existing, exists := contents[kind]; exists {
+		return existing, nil // Only its owner is wrong, or it was supplied after the observation. Even an unusable CA is kept.
 	}
 	if err := a.checkNeverFormed(ctx, s.Cluster); err != nil {
 		return nil, fmt.Errorf("create the authority %s: %w", kind.SecretName(s.Cluster.Name), err)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -12,6 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -70,6 +73,7 @@ func (o *Observer) observeCertificates(ctx context.Context, c *v1alpha1.EtcdClus
 	assessment := o.assessments.assess(res.PKI, res.Secrets, o.Now())
 	res.NextCheck = assessment.NextCheck
 	res.Observation.Certificates = summarizeCertificates(assessment, res.PKI, o.Now())
+	res.Observation.Certificates.UnusableCAs = findUnusableCAs(assessment, res.Secrets, c.Name)
 	o.observeSourceProblems(c, res, assessment)
 	res.Observation.Certificates.CAsWithWrongOwner = secretsToOwn
 	res.Observation.Certificates.WAL = o.observeWALCertificate(ctx, c, res)
@@ -156,6 +160,23 @@ func summarizeCertificates(a pki.Assessment, p pki.Plan, now time.Time) state.Ce
 	}
 	out.RenewalDue, out.StillValid = isRenewalDue(a.Reports, p, out.SecretsToIssue), hasOnlyEarlyRenewals(a.Reports, now)
 	return out
+}
+
+// findUnusableCAs returns the CA Secrets that exist, but cannot sign. secrets has an entry for each Secret that exists.
+func findUnusableCAs(a pki.Assessment, secrets map[pki.Kind]pki.Content, cluster string) (unusable []state.UnusableCA) {
+	for _, r := range a.Reports {
+		content, exists := secrets[r.Kind]
+		if !r.Kind.IsCA() || r.Usable || !exists {
+			continue
+		}
+
+		cause := message.Clause(bounds.SanitizeText(strings.ReplaceAll(r.Message, "\n", ", ")))
+		if content == nil { // SecretCache drops the data of a Secret that is too large.
+			cause = fmt.Sprintf("it is empty, or larger than %d KiB", bounds.MaxSecretBytes>>10)
+		}
+		unusable = append(unusable, state.UnusableCA{Secret: r.Kind.SecretName(cluster), Cause: cause})
+	}
+	return unusable
 }
 
 func addForeignSecret(certs *state.Certificates, r pki.Report, cluster string) {

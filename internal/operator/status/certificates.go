@@ -27,6 +27,9 @@ func certificatesValidCondition(v View) metav1.Condition {
 	switch {
 	case v.Observation.HasLostCA():
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.CertificateAuthorityLost), v.printer.Print(describeLostCAs(certs))
+	case len(certs.UnusableCAs) > 0:
+		c.Status, c.Reason = metav1.ConditionFalse, string(reason.CertificateAuthorityUnusable)
+		c.Message = v.printer.Print(message.Message{Cause: certs.DescribeUnusableCAs()}.Note("See condition Ready"))
 	case len(certs.ExternalProblems) > 0:
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(certs.ExternalProblems[0].Reason), v.printer.Print(certs.ExternalProblemsMessage())
 	case len(certs.Problems) > 0 && len(certs.SecretsToIssue) == 0: // A Secret that is about to be reissued is not reported as invalid.
@@ -78,7 +81,7 @@ func describeLostCAs(certs state.Certificates) message.Message {
 		return message.Newf("The old certificate authority of Secret %s was lost", list.JoinQuoted(certs.LostCAs)).Join(describeRotation(*r)).
 			Note("This condition is True again when the replacement is complete, or earlier")
 	}
-	return message.New(unusableCAMessage(certs)).Note("See condition Ready")
+	return message.New(unusableCAMessage(certs)).Note(certs.DescribeUnusableCAs()...).Note("See condition Ready")
 }
 
 // lostCAAdvice is the only advice for a lost CA that also works during a pause.

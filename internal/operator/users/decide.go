@@ -173,6 +173,8 @@ func planEnable(spec clusterSpec, have authStore, randomPassword string) (change
 type credentials struct {
 	issued   bool
 	password string
+	// lacksPassword is true if the user needs a password, and the Secret has none that etcd can use.
+	lacksPassword bool
 }
 
 // account is the observed user and role of one EtcdUser.
@@ -185,9 +187,9 @@ type account struct {
 	limitsPermissions []etcd.Permission
 }
 
-// planUser returns the changes for one EtcdUser. It creates no user without a Secret, but still updates an existing one.
+// planUser returns the changes for one EtcdUser. It creates no user without its credentials, but still updates an existing one.
 func planUser(u *v1alpha1.EtcdUser, secret credentials, have account) (changes []etcd.AuthChange) {
-	if !secret.issued && !have.hasUser {
+	if (!secret.issued || secret.lacksPassword) && !have.hasUser {
 		return nil
 	}
 	name := u.Username()

@@ -142,6 +142,32 @@ func TestPlanSecret(t *testing.T) {
 	}
 }
 
+// TestUnusablePasswordIsKept verifies that a password that the user wrote is reported instead of replaced, and makes no account.
+func TestUnusablePasswordIsKept(t *testing.T) {
+	c, u, now := &v1alpha1.EtcdCluster{}, newUser("app"), time.Now()
+	u.Spec.Credentials = v1alpha1.CredentialsPassword
+	ca, _ := pki.NewCA(pki.Plan{}, pki.ClientCA, now)
+	for _, password := range []string{strings.Repeat("x", maxPasswordBytes+1), "\xff"} {
+		live := newSecret(c, u)
+		live.Data = map[string][]byte{v1alpha1.SecretKeyPassword: []byte(password)}
+		secret, problem := planSecret(c, u, live, ca, "random", now)
+		if string(secret.Data[v1alpha1.SecretKeyPassword]) != password || len(secret.Data[pki.KeyCert]) == 0 {
+			t.Errorf("%q: the password was replaced, or no certificate was issued", password)
+		}
+		if changes := planUser(u, credentialsIn(u, secret), account{}); len(changes) > 0 {
+			t.Errorf("%q: a new user gets %v", password, changes)
+		}
+
+		correct := cure.Follow(t, advice.CorrectPassword).Reached(problem.Message)
+		delete(secret.Data, v1alpha1.SecretKeyPassword)
+		secret, problem = planSecret(c, u, secret, ca, "random", now)
+		if got := credentialsIn(u, secret); got != (credentials{issued: true, password: "random"}) {
+			t.Errorf("%q: after the advice, the credentials are %+v", password, got)
+		}
+		correct.Cured(cmp.Or(problem.Reason, reason.Steady))
+	}
+}
+
 // TestUserValidity verifies that a changed validity is applied at once, and when the new certificate is renewed.
 func TestUserValidity(t *testing.T) {
 	const day = 24 * time.Hour

@@ -42,15 +42,18 @@ func planSecret(
 		return nil, stalled(reason.NameTaken, "Secret %q exists and does not belong to this EtcdUser.", live.Name).
 			advise(advice.RenameUser, advice.FreeName.With("kind", "Secret", "name", live.Name))
 	}
-	metadata, refusal := admitMetadata(c, u)
+	metadata, problem := admitMetadata(c, u)
 	resource.SetMetadata(secret, podsettings.MergeMetadata(metadata, c.Spec.CommonMetadata))
 	data, commonName := map[string][]byte{}, u.Username()
 	maps.Copy(data, secret.Data)
 	secret.Data, data[pki.KeyBundle] = data, ca[pki.KeyBundle]
 	if u.Spec.Credentials == v1alpha1.CredentialsPassword {
 		commonName, data[v1alpha1.SecretKeyUsername] = "", []byte(u.Username())
-		if passwordOf(u, secret) == "" {
+		if len(data[v1alpha1.SecretKeyPassword]) == 0 {
 			data[v1alpha1.SecretKeyPassword] = []byte(randomPassword)
+		} else if passwordOf(u, secret) == "" { // The user wrote it, so it stays. The certificate is still renewed.
+			problem = stalled(reason.SecretInvalid, "The password in Secret %q is not used, because it is longer than %d bytes or is not UTF-8. "+
+				"An earlier password stays valid.", secret.Name, maxPasswordBytes).advise(advice.CorrectPassword.With("secret", secret.Name))
 		}
 	}
 	switch {
@@ -58,7 +61,7 @@ func planSecret(
 		return nil, stalled(reason.NoClientCA,
 			"EtcdCluster %q uses spec.tls.secretRefs, so Quorate cannot issue a certificate.", c.Name).advise(advice.UsePasswordCredentials)
 	case c.Spec.TLS.SecretRefs != nil:
-		return secret, refusal
+		return secret, problem
 	}
 	plan := resource.PKIPlan(c, nil)
 	if u.Spec.Validity != nil {
@@ -69,7 +72,7 @@ func planSecret(
 		return nil, stalled(reason.NoClientCA, "The certificate cannot be issued: %v.", err).advise(advice.ShowStatus)
 	}
 	maps.Copy(data, certificate)
-	return secret, refusal
+	return secret, problem
 }
 
 func newSecret(c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser) *corev1.Secret {
@@ -97,5 +100,7 @@ func credentialsIn(u *v1alpha1.EtcdUser, secret *corev1.Secret) credentials {
 	if secret == nil || !metav1.IsControlledBy(secret, u) {
 		return credentials{}
 	}
-	return credentials{issued: true, password: passwordOf(u, secret)}
+
+	password := passwordOf(u, secret)
+	return credentials{issued: true, password: password, lacksPassword: u.Spec.Credentials == v1alpha1.CredentialsPassword && password == ""}
 }

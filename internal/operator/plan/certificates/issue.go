@@ -19,9 +19,13 @@ func areCAsInUse(c *state.Cluster) bool {
 	return c.WasFormed() || c.Record.Restore.InProgress() || len(c.SupersededPVCsWithData()) > 0
 }
 
-// IssueCertificates issues the certificates that are missing or due for renewal. It creates a CA only if the cluster
-// has never formed on any of its volumes, because a second CA would lock out every client and peer.
+// IssueCertificates issues the certificates that are missing or due for renewal. It creates a CA only if its Secret is
+// missing and the cluster has never formed on any of its volumes, because a second CA would lock out every client and peer.
 func IssueCertificates(c *state.Cluster) *decision.Decision {
+	if d := checkCAsUsable(c); d != nil {
+		return d
+	}
+
 	lostCAs := c.Certificates.LostCAs
 	if len(lostCAs) > 0 && areCAsInUse(c) {
 		certs := c.Certificates
@@ -36,7 +40,25 @@ func IssueCertificates(c *state.Cluster) *decision.Decision {
 		}
 		lostCAs = nil // Issue only the certificates that the remaining CAs can sign.
 	}
-	secrets := slices.Concat(lostCAs, c.Certificates.SecretsToIssue, c.Certificates.CAsWithWrongOwner)
+	return issueSecrets(c, lostCAs)
+}
+
+// checkCAsUsable blocks a new cluster whose CA Secret exists but cannot sign. It may hold the only copy of a user's key.
+func checkCAsUsable(c *state.Cluster) *decision.Decision {
+	unusable := c.Certificates.UnusableCAs
+	if len(unusable) == 0 || areCAsInUse(c) {
+		return nil
+	}
+
+	secrets := list.Map(unusable, func(ca state.UnusableCA) string { return ca.Secret })
+	return decision.Blocked(reason.CertificateAuthorityUnusable, strings.Join(c.Certificates.DescribeUnusableCAs(), ". "),
+		advice.CorrectCA.With("secrets", list.Join(secrets)), advice.DiscardUnusableCA.With("secret", secrets[0]).Proven()).
+		Note("Quorate does not replace an existing CA, so the cluster does not start")
+}
+
+// issueSecrets creates newCAs, and writes the other Secrets that are due.
+func issueSecrets(c *state.Cluster, newCAs []string) *decision.Decision {
+	secrets := slices.Concat(newCAs, c.Certificates.SecretsToIssue, c.Certificates.CAsWithWrongOwner)
 	if !areCAsInUse(c) {
 		secrets = append(secrets, c.Certificates.MismatchedSecrets...)
 	}
@@ -110,7 +132,7 @@ func ReportLostCAs(c *state.Cluster) *decision.Decision {
 	return decision.Blocked(reason.CertificateAuthorityLost, fmt.Sprintf(
 		"The certificate authority (CA) in Secret %s is missing or unusable, so the certificates that it signed are not renewed. "+
 			"Quorate does not replace it by itself, because members and clients trust the old one", list.JoinQuoted(lostCAs)),
-		advice.RestoreSecrets.With("secrets", list.Join(lostCAs)), advice.RotateCAs)
+		advice.RestoreSecrets.With("secrets", list.Join(lostCAs)), advice.RotateCAs).Note(c.Certificates.DescribeUnusableCAs()...)
 }
 
 // AwaitCertificatePropagation waits until the kubelets have updated the members' Secret in the pods. Only then is it

@@ -176,6 +176,13 @@ func (s *Story) certificateKeywords() keywords {
 			c.MismatchedSecrets, c.MismatchedCA, c.MismatchInUse = strings.Fields(secret), "demo-client-ca", secret != "" && secret != "demo-client-tls"
 			c.MemberSecretMismatched = secret == "demo-member-tls"
 		},
+		"unusable": func(value string) { // demo-client-ca:"the key ca.crt is missing"
+			secret, cause, _ := strings.Cut(value, ":")
+			c.UnusableCAs = append(c.UnusableCAs, state.UnusableCA{Secret: secret, Cause: cause})
+			if !slices.Contains(c.LostCAs, secret) {
+				c.LostCAs = append(c.LostCAs, secret)
+			}
+		},
 		"deleted": s.deleteSecret, "restored": s.restoreSecret,
 		"unsigned": &c.MemberCertsLost, "blind": &c.OperatorLockedOut, "incomplete": &c.Incomplete,
 		"wal":   func(secret string) { c.WAL = state.WALCertificate{Secret: secret, Due: true} },
@@ -190,9 +197,10 @@ func (s *Story) certificateKeywords() keywords {
 	}
 }
 
-// deleteSecret has an effect only on the two sides of a mismatch. The operator issues any other certificate again unnoticed.
+// deleteSecret has an effect only on an unusable CA and the two sides of a mismatch. The operator issues any other certificate again unnoticed.
 func (s *Story) deleteSecret(name string) {
 	switch c := &s.overlay.Certificates; {
+	case s.forgetUnusableCA(name):
 	case name == c.MismatchedCA:
 		*c = state.Certificates{LostCAs: append(c.LostCAs, name)}
 	case slices.Contains(c.MismatchedSecrets, name):
@@ -200,8 +208,17 @@ func (s *Story) deleteSecret(name string) {
 	}
 }
 
+// forgetUnusableCA removes a Secret from the unusable CAs, and reports whether it was one.
+func (s *Story) forgetUnusableCA(name string) bool {
+	c := &s.overlay.Certificates
+	before := len(c.UnusableCAs)
+	c.UnusableCAs = slices.DeleteFunc(c.UnusableCAs, func(ca state.UnusableCA) bool { return ca.Secret == name })
+	return len(c.UnusableCAs) < before
+}
+
 // restoreSecret puts the original of a CA back.
 func (s *Story) restoreSecret(name string) {
+	s.forgetUnusableCA(name)
 	c := &s.overlay.Certificates
 	if c.LostCAs = slices.DeleteFunc(c.LostCAs, func(ca string) bool { return ca == name }); name == c.MismatchedCA {
 		*c = state.Certificates{LostCAs: c.LostCAs}

@@ -1,6 +1,8 @@
 package state
 
 import (
+	"fmt"
+
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/message"
@@ -19,8 +21,10 @@ type Certificates struct {
 	// CAsWithWrongOwner lists the CA Secrets whose owner reference must be added or removed, because
 	// spec.storage.whenDeleted has changed.
 	CAsWithWrongOwner []string
-	// LostCAs lists the CA Secrets without a usable key. They are recreated automatically only until the cluster is formed.
+	// LostCAs lists the CA Secrets without a usable key. Missing ones are created automatically only until the cluster is formed.
 	LostCAs []string
+	// UnusableCAs lists those of LostCAs whose Secret exists. A user may have supplied them, so only a rotation replaces them.
+	UnusableCAs []UnusableCA
 	// OperatorLockedOut is true if the operator has no certificate to connect to the members, and none can be issued.
 	OperatorLockedOut bool
 	// MemberCertsLost is true if the members have no certificates to start with, and no CA can sign new ones.
@@ -52,6 +56,21 @@ type Certificates struct {
 	TrustDigest string
 	// Rotation is the CA rotation that is due or in progress, or nil.
 	Rotation *Rotation
+}
+
+// UnusableCA is a CA Secret that exists, but cannot sign.
+type UnusableCA struct {
+	Secret string
+	// Cause names the key of the Secret and its problem. It has no final period.
+	Cause string
+}
+
+// DescribeUnusableCAs returns a sentence for each of UnusableCAs.
+func (c Certificates) DescribeUnusableCAs() (sentences []string) {
+	for _, ca := range c.UnusableCAs {
+		sentences = append(sentences, fmt.Sprintf("The CA in Secret %q cannot be used: %s", ca.Secret, ca.Cause))
+	}
+	return sentences
 }
 
 // ExternalProblemsMessage joins the messages of ExternalProblems.

@@ -16,10 +16,12 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/external"
 	"github.com/quorate/quorate/internal/lib/access"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
@@ -154,6 +156,18 @@ func hostNames(c *x509.Certificate, pod string) (hosts []string) {
 		}
 	}
 	return hosts
+}
+
+var errUnusableCA = errors.New("writes were not paused")
+
+// checkCAsUsable returns errUnusableCA if the source is not fenced yet, and the operator cannot use a CA of the target.
+// A finished rehearsal does not rule that out, because the user may supply the CA after it.
+func (m *move) checkCAsUsable() error {
+	stalled := etcdcluster.FindTrueCondition(m.target.Status.Conditions, v1alpha1.ConditionStalled)
+	if m.record.isFenced() || stalled == nil || stalled.Reason != string(reason.CertificateAuthorityUnusable) {
+		return nil
+	}
+	return exit.Errorf(exit.Stalled, "%w, because %s", errUnusableCA, strings.TrimSuffix(etcdcluster.CheckNotStalled(m.target).Error(), "."))
 }
 
 // checkClients returns why no client with the credentials of the import could connect to the target under an old name, or "".

@@ -243,6 +243,8 @@ func (m *move) fail(ctx context.Context, err error) error {
 		return m.cancel(ctx, canceled)
 	case errors.Is(err, errContinued), m.record.isFenced() && !m.mayCancelFenced:
 		return m.withAdvice(ctx, fmt.Errorf("%w. It goes on without this command", errContinued))
+	case errors.Is(err, errUnusableCA): // Canceling would also delete a CA that the user has supplied since the target was created.
+		return m.withAdvice(ctx, err)
 	case exit.Code(err) == exit.NotConfirmed && !m.hasCreated: // The user has prepared it on purpose.
 		return m.withAdvice(ctx, err)
 	case !m.record.isSwitching() || errors.Is(err, errSourceChanged):
@@ -283,6 +285,9 @@ func (m *move) waitForPhase(ctx context.Context, phase v1alpha1.MovePhase, timeo
 		progress, status := "", m.status()
 		if phase == v1alpha1.MoveRehearsed && m.record.isFenced() || phase == v1alpha1.MoveFenced && (isOpening(m.target) || m.record.Canceled) {
 			return "", true, nil // Another command is ahead, so the phase may not come again.
+		}
+		if err := m.checkCAsUsable(); err != nil {
+			return "", false, err
 		}
 		if phase == v1alpha1.MoveOpen && status.Phase == "" && m.hasRecreatedTarget() { // Without spec.bootstrap.from, the last phase is not reported.
 			return "", meta.IsStatusConditionTrue(m.target.Status.Conditions, v1alpha1.ConditionReady), nil

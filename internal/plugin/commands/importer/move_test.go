@@ -16,6 +16,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
@@ -332,6 +333,33 @@ func TestRepeatAfterFailedRehearsal(t *testing.T) {
 		if c.UID == failed {
 			stall(c)
 		}
+	}
+	f.must(f.run(importStatefulSet))
+	f.requireOpen()
+}
+
+// TestUnusableCAStopsMove verifies that a CA that the operator cannot use stops a rehearsed move before the fence, and keeps the target.
+func TestUnusableCAStopsMove(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, "a")
+	f.must(f.run(importStatefulSet + " --prepare"))
+	prepared := get[v1alpha1.EtcdCluster](f, "demo").UID
+
+	f.onStatus = func(c *v1alpha1.EtcdCluster) {
+		if c.Status.Move != nil && c.Status.Move.Phase != v1alpha1.MoveRehearsed {
+			t.Errorf("the move has come to the phase %s", c.Status.Move.Phase)
+		}
+		c.Status.Conditions = []metav1.Condition{{
+			Type: v1alpha1.ConditionStalled, Status: metav1.ConditionTrue, Reason: "CertificateAuthorityUnusable", Message: "The key ca.crt is missing.",
+		}}
+	}
+	plugintest.RequireExitCode(t, f.run(importStatefulSet), exit.Stalled, "ca.crt is missing")
+	if get[v1alpha1.EtcdCluster](f, "demo").UID != prepared {
+		t.Error("the prepared cluster was replaced")
+	}
+
+	f.onStatus = func(c *v1alpha1.EtcdCluster) {
+		meta.RemoveStatusCondition(&c.Status.Conditions, v1alpha1.ConditionStalled)
 	}
 	f.must(f.run(importStatefulSet))
 	f.requireOpen()

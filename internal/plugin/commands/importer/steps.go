@@ -80,6 +80,9 @@ func (m *move) rehearseAndAsk(ctx context.Context) (isLast bool, _ error) {
 
 // fence stops the writes of the source. Of two imports that do so at once, at most one succeeds.
 func (m *move) fence(ctx context.Context) error {
+	if err := m.checkCAsUsable(); err != nil {
+		return err
+	}
 	if err := m.old.reconnect(ctx); err != nil { // The user may have taken long to answer, so nothing from before is used.
 		return err
 	}
