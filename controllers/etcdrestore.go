@@ -107,13 +107,16 @@ func (r *EtcdRestoreReconciler) observeProgress(
 	if record := cluster.Status.Record.Restore; record != nil && record.UID == string(restore.UID) && record.CompletionTime != nil {
 		return status.CompletedRestore(record), 0, nil
 	}
-	if refusal := plan.RestoreRefusal(&observed.Observation, observe.NewRestoreRequest(restore)); refusal != nil {
+	if refusal := plan.RestoreRefusal(&observed.Observation, observe.NewRestoreRequest(restore, r.Observer.Now())); refusal != nil {
 		return *refusal, steadyPollInterval, nil
 	}
 	if observed.Restore == nil || observed.Restore.UID != restore.UID {
-		return queuedRestoreProgress(observed, cluster), blockedPollInterval, nil
+		progress := queuedRestoreProgress(observed, cluster)
+		progress.Expiry = plan.RestoreExpiryOf(&observed.Observation, progress)
+		return progress, blockedPollInterval, nil
 	}
 	progress := activeRestoreProgress(observed)
+	progress.Expiry = plan.RestoreExpiryOf(&observed.Observation, progress)
 	if stalled := findNoProgress(cluster); stalled != nil && observed.Observation.Record.Restore.InProgress() {
 		progress = decision.RestoreStatus{Blocked: true, Reason: reason.NoProgress,
 			Message: diagnosis.Read(cluster.Status.Conditions, cluster.Status.Diagnoses, stalled.Type)}
@@ -168,7 +171,7 @@ func queuedRestoreProgress(observed *observe.Result, cluster *v1alpha1.EtcdClust
 		return progress
 	}
 	if active := activeRestoreProgress(observed); active.Blocked {
-		progress.Blocked = true
+		progress.Blocked, progress.Delayed = true, true
 		progress.Message = progress.Message.Note("It is blocked").Join(active.Message.AsNote()).Advise(advice.DeleteRestore.With("restore", observed.Restore.Name))
 	}
 	return progress

@@ -29,4 +29,6 @@ const (
 	// AlreadyRestored: an EtcdRestore with this name has already replaced the data with that cluster ID, according to the
 	// timeline or to the mark on the old volumes. This one never runs.
 	AlreadyRestored Reason = "AlreadyRestored"
+	// RestoreExpired: the EtcdRestore could not begin for ten minutes while the cluster served. It never runs.
+	RestoreExpired Reason = "RestoreExpired"
 )

@@ -49,6 +49,11 @@ func (r *EtcdRestore) IsFinished() bool {
 	})
 }
 
+// HasExpired reports whether status.expiryTime has passed before the restore began.
+func (r *EtcdRestore) HasExpired(now time.Time) bool {
+	return r.Status.StartTime == nil && r.Status.ExpiryTime != nil && !now.Before(r.Status.ExpiryTime.Time)
+}
+
 // EtcdRestoreList is a list of EtcdRestore objects.
 //
 // +kubebuilder:object:root=true
@@ -168,6 +173,12 @@ type EtcdRestoreStatus struct {
 	// The current step. Absent unless the restore is running or is the next to run.
 	// +optional
 	Progress *RestoreProgress `json:"progress,omitempty"`
+
+	// When the restore fails permanently, unless it can begin before. It is ten minutes after
+	// the restore became blocked while the cluster served. Absent while the backup is verified,
+	// a running backup is awaited or the cluster is down, and once the restore has begun.
+	// +optional
+	ExpiryTime *metav1.Time `json:"expiryTime,omitempty"`
 
 	// When the cluster was stopped for the restore.
 	// +optional

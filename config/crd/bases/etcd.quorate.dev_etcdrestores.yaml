@@ -1268,6 +1268,14 @@ spec:
                 x-kubernetes-list-map-keys:
                 - condition
                 x-kubernetes-list-type: map
+              expiryTime:
+                description: |-
+                  When the restore fails permanently, unless it can begin before. It is ten minutes after
+                  the restore became blocked while the cluster served. Absent while the backup is verified,
+                  a running backup is awaited or the cluster is down, and once the restore has begun.
+                maxLength: 35
+                pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                type: string
               formerClusterID:
                 description: |-
                   The cluster's ID before the restore, as etcd prints it. For a dry run, the value

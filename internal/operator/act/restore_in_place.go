@@ -21,13 +21,9 @@ import (
 // beginRestore records the EtcdRestore in the cluster's status, with the highest revision that the cluster is known to
 // have reached.
 func (a *Actor) beginRestore(ctx context.Context, s *Scope, step action.BeginRestore) error {
-	restore := &v1alpha1.EtcdRestore{}
-	found, err := a.getLive(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: step.Name}, restore)
+	restore, err := a.readRequestedRestore(ctx, s, step)
 	if err != nil {
 		return err
-	}
-	if !found || string(restore.UID) != step.UID || restore.IsFinished() || restore.Spec.DryRun {
-		return fmt.Errorf("EtcdRestore %q is not asked for any more", step.Name)
 	}
 	if step.Epoch > resource.MaxEpoch {
 		return fmt.Errorf("no number is left for new PVCs while PVCs exist whose names begin with %s", resource.PVCTemplateName(resource.MaxEpoch))
@@ -61,6 +57,21 @@ func (a *Actor) beginRestore(ctx context.Context, s *Scope, step action.BeginRes
 	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
 		status.Record.Restore, status.Record.RolledBack = record, withoutRolledBack(status.Record.RolledBack, step.UID)
 	})
+}
+
+// readRequestedRestore reads the EtcdRestore from the API server, and returns an error unless it may still begin.
+func (a *Actor) readRequestedRestore(ctx context.Context, s *Scope, step action.BeginRestore) (*v1alpha1.EtcdRestore, error) {
+	restore := &v1alpha1.EtcdRestore{}
+	found, err := a.getLive(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: step.Name}, restore)
+	switch {
+	case err != nil:
+		return nil, err
+	case !found, string(restore.UID) != step.UID, restore.IsFinished(), restore.Spec.DryRun:
+		return nil, fmt.Errorf("EtcdRestore %q is not asked for any more", step.Name)
+	case restore.HasExpired(a.Now()):
+		return nil, fmt.Errorf("EtcdRestore %q has expired", step.Name)
+	}
+	return restore, nil
 }
 
 // fetchHighestRevision returns the highest revision that a reachable agent reports, or zero.

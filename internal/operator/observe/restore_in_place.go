@@ -31,7 +31,7 @@ func (o *Observer) observeRestores(ctx context.Context, c *v1alpha1.EtcdCluster,
 	}
 	res.Observation.UnneededRestores = findUnneededRestores(c, list.Items)
 	candidates := slices.DeleteFunc(list.Items, func(r v1alpha1.EtcdRestore) bool {
-		return r.Spec.DryRun || r.IsFinished() || res.Observation.JudgeRestore(NewRestoreRequest(&r)) != state.RestoreAllowed
+		return r.Spec.DryRun || r.IsFinished() || res.Observation.JudgeRestore(NewRestoreRequest(&r, o.Now())) != state.RestoreAllowed
 	})
 	slices.SortFunc(candidates, func(a, b v1alpha1.EtcdRestore) int {
 		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
@@ -93,9 +93,10 @@ func selectRestore(restores []v1alpha1.EtcdRestore, record *v1alpha1.RestoreReco
 }
 
 // NewRestoreRequest returns the parts of a request that the EtcdRestore itself determines.
-func NewRestoreRequest(r *v1alpha1.EtcdRestore) *state.RestoreRequest {
+func NewRestoreRequest(r *v1alpha1.EtcdRestore, now time.Time) *state.RestoreRequest {
 	request := &state.RestoreRequest{
-		Name: r.Name, UID: string(r.UID), ReplacesClusterID: parseClusterID(r.Spec.ReplacesClusterID), HasBegun: r.Status.StartTime != nil,
+		Name: r.Name, UID: string(r.UID), ReplacesClusterID: parseClusterID(r.Spec.ReplacesClusterID),
+		HasBegun: r.Status.StartTime != nil, Expired: r.HasExpired(now),
 		FromSurvivor: r.Spec.Source == v1alpha1.RestoreSourceSurvivor, FromPlugin: r.Labels[v1alpha1.LabelCreatedBy] == v1alpha1.CreatedByPlugin,
 		BackupSource: state.BackupSource{OriginUnchecked: r.Spec.Backup != nil && r.Spec.Backup.BackupName == ""}, // until its store is observed
 	}
@@ -126,7 +127,7 @@ func (o *Observer) ObserveDryRun(ctx context.Context, c *v1alpha1.EtcdCluster, r
 // ObserveRestore observes one EtcdRestore. The second result is the location of its backup, or nil if it has none or
 // the backup cannot be resolved.
 func (o *Observer) ObserveRestore(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore) (*state.RestoreRequest, *resource.RestoreFrom, error) {
-	out := NewRestoreRequest(r)
+	out := NewRestoreRequest(r, o.Now())
 	if r.Spec.Backup == nil {
 		return out, nil, nil
 	}

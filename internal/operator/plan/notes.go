@@ -45,15 +45,20 @@ func unhealthyVotersNote(c *state.Cluster, d decision.Decision) (n decision.Note
 	return n
 }
 
-// pendingRestoreNote warns of an EtcdRestore that will start as soon as it can, in messages that promise that the data is kept.
+// pendingRestoreNote warns of an EtcdRestore that will start as soon as it can. It does so while clients write, and in
+// messages that promise that the data is kept.
 func pendingRestoreNote(c *state.Cluster, d decision.Decision) (n decision.Note) {
 	request := c.RestoreRequest
-	if d.Reason != reason.CertificateAuthorityLost && d.Reason != reason.Hibernated ||
-		request == nil || request.FromSurvivor || c.Record.Restore.InProgress() || c.IsRestoreCompleted(request) {
+	isPending := request != nil && !request.FromSurvivor && !c.Record.Restore.InProgress() && !c.IsRestoreCompleted(request)
+	promisesData := d.Reason == reason.CertificateAuthorityLost || d.Reason == reason.Hibernated
+	if !isPending || !promisesData && !c.IsServing() {
 		return n
 	}
-	n.Message = n.Warn(fmt.Sprintf("EtcdRestore %q is waiting, and replaces the cluster's data as soon as it can", request.Name)).
-		Advise(advice.DeleteRestore.With("restore", request.Name).Proven())
+
+	n.Message = n.Warn(fmt.Sprintf("EtcdRestore %q is waiting, and replaces the cluster's data as soon as it can", request.Name))
+	if promisesData { // Otherwise the advice would look like a cure for the cluster's own problem.
+		n.Message = n.Advise(advice.DeleteRestore.With("restore", request.Name).Proven())
+	}
 	return n
 }
 

@@ -40,6 +40,10 @@ func RestoreRefusal(o *state.Observation, request *state.RestoreRequest) *decisi
 		return &decision.RestoreStatus{Blocked: true, Failed: true, Reason: reason.AlreadyRestored, Message: message.New(
 			"An EtcdRestore of this name has already run, and the cluster is back on the volumes from before it. "+
 				"This EtcdRestore changes nothing and will not run", remove, rename)}
+	case state.RestoreExpired:
+		return &decision.RestoreStatus{Blocked: true, Failed: true, Reason: reason.RestoreExpired, Message: message.Newf(
+			"This EtcdRestore could not begin for %d minutes while the cluster served. It has changed nothing and will not run, "+
+				"because it would replace the writes since then", state.RestoreExpiryMinutes).Advise(remove, rename)}
 	default:
 		return nil
 	}

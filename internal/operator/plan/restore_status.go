@@ -26,6 +26,43 @@ func RestoreComplete(originUnchecked bool) decision.RestoreStatus {
 // Next for the same arguments.
 func RestoreStatusOf(desired state.Desired, observation state.Observation, d decision.Decision) decision.RestoreStatus {
 	c := state.NewCluster(desired, observation)
+	status := describeRestore(c, d)
+	status.Delayed = isRestoreDelayed(c, status.Reason)
+	return status
+}
+
+// isRestoreDelayed decides RestoreStatus.Delayed. waitsFor is the reason in the status of c.RestoreRequest.
+func isRestoreDelayed(c *state.Cluster, waitsFor reason.Reason) bool {
+	request := c.RestoreRequest
+	switch {
+	case c.HasRestoreBegun(request), waitsFor == reason.WaitingForBackup:
+		return false
+	case waitsFor == reason.VerifyingBackup: // Before and after the Job runs, another rule or a failing action may hold the restore.
+		return request.Verification.State != state.JobRunning
+	case waitsFor == reason.BackupMissing: // The problem is transient while the backup to restore is still being made.
+		problem := request.BackupSource.MissingInput
+		return problem == nil || !problem.Transient
+	default:
+		return true
+	}
+}
+
+// RestoreExpiryOf decides whether the time of an EtcdRestore with this status runs out. It does only while the cluster
+// serves, because a restore replaces no new writes otherwise. An election or a slow answer does not restart the time.
+func RestoreExpiryOf(o *state.Observation, status decision.RestoreStatus) decision.RestoreExpiry {
+	switch {
+	case !status.Delayed:
+		return decision.ExpiryCleared
+	case o.IsServing():
+		return decision.ExpiryRunning
+	case o.OutageIsNew:
+		return decision.ExpiryUnchanged
+	default:
+		return decision.ExpiryCleared
+	}
+}
+
+func describeRestore(c *state.Cluster, d decision.Decision) decision.RestoreStatus {
 	request, record := c.RestoreRequest, c.Record.Restore
 	switch {
 	case c.IsRestoreCompleted(request):

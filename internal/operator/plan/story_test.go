@@ -32,6 +32,7 @@ import (
 //	                          operator that crashes halfway
 //	show                      print the record and the volumes
 //	progress                  print the condition of the EtcdRestore
+//	expiry                    print whether the time of the EtcdRestore runs out
 //	steps                     like run, but print only status.progress of the EtcdRestore
 //
 // The input lines of a command change the simulated cluster before the command runs. See sim.Story.ApplyLine. The line
@@ -64,6 +65,8 @@ func TestStories(t *testing.T) {
 				return s.Show()
 			case "progress":
 				return s.formatRestoreStatus()
+			case "expiry":
+				return s.formatRestoreExpiry()
 			case "steps":
 				return s.runRestoreSteps()
 			default:
@@ -160,6 +163,13 @@ func (s *story) formatRestoreStatus() string {
 	}
 	status := plan.RestoreStatusOf(s.Desired(), o, s.decide())
 	return fmt.Sprintf("blocked=%t %s\n    %s\n", status.Blocked, status.Reason, cure.Format(status.Message))
+}
+
+func (s *story) formatRestoreExpiry() string {
+	o := s.Observe()
+	status := plan.RestoreStatusOf(s.Desired(), o, s.decide())
+	names := map[decision.RestoreExpiry]string{decision.ExpiryCleared: "cleared", decision.ExpiryRunning: "running", decision.ExpiryUnchanged: "unchanged"}
+	return fmt.Sprintf("%s: %s", status.Reason, names[plan.RestoreExpiryOf(&o, status)])
 }
 
 // runRestoreSteps acts until the EtcdRestore is complete, and returns each change of its progress.

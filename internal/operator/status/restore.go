@@ -25,9 +25,9 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s decisi
 	if s.Reason == reason.MembersUnreachable && hasDryRunResult(r) { // GitOps tools would show the finished dry run as progressing at each restart of a member.
 		return out
 	}
-	out.ObservedGeneration = r.Generation
+	out.ObservedGeneration, out.ExpiryTime = r.Generation, expiryTime(r, s, now)
 	printer := diagnosis.NewPrinter(r.Namespace, r.Spec.ClusterName, r.Status.Diagnoses)
-	text := printer.Print(s.Message.Join(describeOtherHistory(r, cluster, s).AsNote()))
+	text := printer.Print(s.Message.Join(describeOtherHistory(r, cluster, s).AsNote()).Note(describeExpiry(r, s, out.ExpiryTime)))
 	complete := metav1.Condition{Type: v1alpha1.ConditionComplete, Status: ConditionStatus(s.Complete), Reason: string(s.Reason), Message: text}
 	SetCondition(&out.Conditions, complete, r.Generation, now)
 	if s.Failed {
@@ -58,7 +58,7 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s decisi
 		return out
 	}
 	record := cluster.Status.Record.Restore
-	out.StartTime, out.CompletionTime = record.StartTime, record.CompletionTime
+	out.StartTime, out.CompletionTime, out.ExpiryTime = record.StartTime, record.CompletionTime, nil
 	out.FormerClusterID, out.LastRevision, out.Reached = record.FormerClusterID, record.LastRevision, record.Reached
 	if s.Complete {
 		out.ClusterID = cluster.Status.ClusterID
@@ -67,6 +67,31 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s decisi
 		}
 	}
 	return out
+}
+
+// expiryTime returns status.expiryTime. A time that has passed stays, so that a later outage does not revive the restore.
+func expiryTime(r *v1alpha1.EtcdRestore, s decision.RestoreStatus, now metav1.Time) *metav1.Time {
+	switch {
+	case s.Complete, s.Expiry == decision.ExpiryCleared && !r.HasExpired(now.Time):
+		return nil
+	case s.Expiry == decision.ExpiryRunning && r.Status.ExpiryTime == nil:
+		return new(metav1.NewTime(now.Add(state.RestoreExpiryMinutes * time.Minute).Truncate(time.Second)))
+	default:
+		return r.Status.ExpiryTime
+	}
+}
+
+// describeExpiry returns a sentence with the expiry time of a delayed restore, or with what delayed an expired one, or "".
+func describeExpiry(r *v1alpha1.EtcdRestore, s decision.RestoreStatus, expiry *metav1.Time) string {
+	if previous := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete); previous != nil && s.Reason == reason.RestoreExpired {
+		return "It was waiting with the reason " + previous.Reason
+	}
+
+	isDeletedByPlugin := s.Blocked && r.Labels[v1alpha1.LabelCreatedBy] == v1alpha1.CreatedByPlugin
+	if expiry == nil || !s.Delayed || s.Reason == reason.VerifyingBackup || isDeletedByPlugin {
+		return ""
+	}
+	return fmt.Sprintf("If this lasts until %s, this EtcdRestore expires and never runs", expiry.UTC().Format(time.RFC3339))
 }
 
 // describeOtherHistory returns a note for the dry run or the result of a restore that leaves out a diverged backup.

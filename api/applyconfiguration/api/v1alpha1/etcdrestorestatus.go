@@ -21,6 +21,10 @@ type EtcdRestoreStatusApplyConfiguration struct {
 	Diagnoses []DiagnosisApplyConfiguration `json:"diagnoses,omitempty"`
 	// The current step. Absent unless the restore is running or is the next to run.
 	Progress *RestoreProgressApplyConfiguration `json:"progress,omitempty"`
+	// When the restore fails permanently, unless it can begin before. It is ten minutes after
+	// the restore became blocked while the cluster served. Absent while the backup is verified,
+	// a running backup is awaited or the cluster is down, and once the restore has begun.
+	ExpiryTime *metav1.Time `json:"expiryTime,omitempty"`
 	// When the cluster was stopped for the restore.
 	StartTime *metav1.Time `json:"startTime,omitempty"`
 	// When the cluster was Ready again.
@@ -85,6 +89,14 @@ func (b *EtcdRestoreStatusApplyConfiguration) WithDiagnoses(values ...*Diagnosis
 // If called multiple times, the Progress field is set to the value of the last call.
 func (b *EtcdRestoreStatusApplyConfiguration) WithProgress(value *RestoreProgressApplyConfiguration) *EtcdRestoreStatusApplyConfiguration {
 	b.Progress = value
+	return b
+}
+
+// WithExpiryTime sets the ExpiryTime field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ExpiryTime field is set to the value of the last call.
+func (b *EtcdRestoreStatusApplyConfiguration) WithExpiryTime(value metav1.Time) *EtcdRestoreStatusApplyConfiguration {
+	b.ExpiryTime = &value
 	return b
 }
 

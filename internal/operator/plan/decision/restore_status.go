@@ -39,7 +39,11 @@ type RestoreStatus struct {
 	// Blocked is true if there is no progress until the user follows the advice in the message.
 	Blocked bool
 	// Failed is true if the EtcdRestore must never run, whatever happens to the cluster later.
-	Failed  bool
+	Failed bool
+	// Delayed is true if the EtcdRestore may run but has not begun, and waits for anything but its verification or a running backup.
+	Delayed bool
+	// Expiry says what happens to status.expiryTime.
+	Expiry  RestoreExpiry
 	Reason  reason.Reason
 	Message message.Message
 	// Progress is set while the restore is running or is the next to run.
@@ -51,3 +55,15 @@ type RestoreStatus struct {
 	// NeedsPreviewJob is true if a dry run has no result until a Job is created to select its source.
 	NeedsPreviewJob bool
 }
+
+// RestoreExpiry is the change to the expiry time of an EtcdRestore.
+type RestoreExpiry int
+
+const (
+	// ExpiryCleared means that the EtcdRestore may wait without a limit.
+	ExpiryCleared RestoreExpiry = iota
+	// ExpiryRunning means that the time is set, unless it is set already.
+	ExpiryRunning
+	// ExpiryUnchanged means that it is not known yet whether the cluster is down.
+	ExpiryUnchanged
+)

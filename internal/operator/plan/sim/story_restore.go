@@ -97,6 +97,7 @@ func (s *Story) restoreKeywords() keywords {
 			model.updateRestore(func(r *inPlaceRestore) { r.forgotten = false })
 		}),
 		"begun":     &r.HasBegun, // the EtcdRestore's status has a start time
+		"expired":   &r.Expired,  // its status.expiryTime has passed
 		"oldAgents": &s.restore.oldAgents,
 		"unneeded": func(names string) { // these EtcdRestores exist, and have failed because there was a quorum
 			s.restore.unneeded = append([]string{}, splitCommas(names)...)
@@ -189,7 +190,7 @@ func (s *Story) overlayRestore(o *state.Observation) {
 		overlay.Verification.State = cmp.Or(overlay.Verification.State, r.Verification.State)
 		r.Name, r.Verification, r.QuotaShortage, r.SupersededBy = cmp.Or(overlay.Name, r.Name), overlay.Verification, overlay.QuotaShortage, overlay.SupersededBy
 		r.BackupSource, r.RunningBackup, r.FromPlugin, r.HasBegun = overlay.BackupSource, overlay.RunningBackup, overlay.FromPlugin, overlay.HasBegun
-		r.BackupSource.Revision = overlay.Verification.Revision
+		r.BackupSource.Revision, r.Expired = overlay.Verification.Revision, overlay.Expired
 	}
 	if r := o.Record.Restore; r != nil {
 		r.Name, r.LastRevision = cmp.Or(overlay.Name, r.Name), s.keys.revision

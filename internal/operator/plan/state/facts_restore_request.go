@@ -26,7 +26,12 @@ const (
 	RestoreUnneededBefore
 	// RestoreRepeated means that the cluster is back on volumes that an EtcdRestore with this name has replaced.
 	RestoreRepeated
+	// RestoreExpired means that the restore could not begin for RestoreExpiryMinutes while the cluster served.
+	RestoreExpired
 )
+
+// RestoreExpiryMinutes is how long a restore may be delayed while clients write the data that it would replace.
+const RestoreExpiryMinutes = 10
 
 // JudgeRestore protects the cluster from an outdated EtcdRestore. One that is not allowed never reaches the rules, so
 // it changes nothing and delays neither another restore nor an automatic recovery.
@@ -69,9 +74,16 @@ func (o *Observation) judgeNeed(request *RestoreRequest) RestoreVerdict {
 		return RestoreUnneededBefore
 	case !request.FromSurvivor && o.hasRunBefore(request):
 		return RestoreRepeated
+	case request.Expired:
+		return RestoreExpired
 	default:
 		return RestoreAllowed
 	}
+}
+
+// HasRestoreBegun reports whether the cluster's record or the EtcdRestore's own status shows its start.
+func (o *Observation) HasRestoreBegun(request *RestoreRequest) bool {
+	return request.HasBegun || o.Record.Restore != nil && o.Record.Restore.UID == request.UID
 }
 
 // TimelineToReplace returns the timeline that an EtcdRestore must name, or zero if the cluster has none. Until a

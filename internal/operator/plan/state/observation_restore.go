@@ -13,6 +13,8 @@ type RestoreRequest struct {
 	ReplacesClusterID etcd.ClusterID
 	// HasBegun is true if the EtcdRestore's own status has a start time.
 	HasBegun bool
+	// Expired is true if the EtcdRestore's status.expiryTime has passed before it began.
+	Expired bool
 	// FromSurvivor is true if the data comes from a surviving member, and false if it comes from BackupSource.
 	FromSurvivor bool
 	// FromPlugin is true if `kubectl quorate restore` created the EtcdRestore. That command deletes it, and with it its

@@ -54,7 +54,7 @@ type Summary struct {
 	VersionPath []string `json:"versionPath,omitempty"`
 	// Progress is the copy of the database that a member is receiving.
 	Progress *v1alpha1.Progress `json:"progress,omitempty"`
-	// PendingRestore describes an EtcdRestore that has not begun. The conditions of the cluster do not show it yet.
+	// PendingRestore describes an EtcdRestore that has not begun. It says why that waits, which the conditions of the cluster do not.
 	PendingRestore string `json:"pendingRestore,omitempty"`
 	// AgentProblem and Agents are the reason and the message of the MembersUpToDate condition if that is False.
 	AgentProblem string `json:"agentProblem,omitempty"`
