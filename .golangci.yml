@@ -173,39 +173,25 @@ linters:
             - github.com/quorate/quorate/internal/member/memberapi
             - github.com/quorate/quorate/internal/operator/plan/state
           deny: *pure
-        scheduleplan:
+        schedule-decisions:
           list-mode: strict
-          files: ["**/internal/operator/backups/scheduleplan/*.go", "!$test"]
+          files:
+            - "**/internal/operator/backups/{summary,health}/*.go"
+            - "**/internal/operator/backups/{schedule,storecheck,drill,archive,prune}/*.go"
+            - "!**/internal/operator/backups/*/{observe,act,status}*.go"
+            - "!$test"
           allow:
             - $gostd
-            - github.com/quorate/quorate/api/reason
-            - github.com/quorate/quorate/internal/lib/advice
-            - github.com/quorate/quorate/internal/lib/message
-            - github.com/quorate/quorate/internal/backup/retention
-            - github.com/quorate/quorate/internal/operator/backups/timetable
-          deny: *pure
-        archiveplan:
-          list-mode: strict
-          files: ["**/internal/operator/backups/archiveplan/*.go", "!$test"]
-          allow:
-            - $gostd
-            - github.com/quorate/quorate/internal/member/memberapi
-            - github.com/quorate/quorate/api/reason
-            - github.com/quorate/quorate/internal/lib/advice
-            - github.com/quorate/quorate/internal/lib/message
             - k8s.io/apimachinery/pkg/apis/meta/v1
+            - github.com/quorate/quorate/api/reason
             - github.com/quorate/quorate/api/v1alpha1
             - github.com/quorate/quorate/internal/backup/backupformat
-            - github.com/quorate/quorate/internal/operator/backups/scheduleplan
-          deny: *pure
-        drillplan:
-          list-mode: strict
-          files: ["**/internal/operator/backups/drillplan/*.go", "!$test"]
-          allow:
-            - $gostd
-            - github.com/quorate/quorate/api/reason
+            - github.com/quorate/quorate/internal/backup/retention
             - github.com/quorate/quorate/internal/lib/advice
             - github.com/quorate/quorate/internal/lib/message
+            - github.com/quorate/quorate/internal/member/memberapi
+            - github.com/quorate/quorate/internal/operator/backups/health
+            - github.com/quorate/quorate/internal/operator/backups/summary
             - github.com/quorate/quorate/internal/operator/backups/timetable
           deny: *pure
         timetable:
@@ -229,12 +215,12 @@ linters:
             - {pkg: cloud.google.com/go, desc: "only snapshot/store speaks to stores"}
             - {pkg: google.golang.org/api, desc: "only snapshot/store speaks to stores"}
         operator-without-clouds:
-          files: ["**/controllers/*.go", "**/internal/operator/act/*.go", "**/internal/operator/backups/*.go", "**/internal/operator/observe/*.go", "**/internal/operator/resource/*.go", "**/internal/operator/stores/*.go", "**/cmd/operator/*.go", "**/cmd/member/*.go", "**/internal/member/*.go", "**/internal/member/**/*.go", "!$test"]
+          files: ["**/controllers/*.go", "**/internal/operator/act/*.go", "**/internal/operator/backups/**", "**/internal/operator/observe/*.go", "**/internal/operator/resource/*.go", "**/internal/operator/stores/*.go", "**/cmd/operator/*.go", "**/cmd/member/*.go", "**/internal/member/*.go", "**/internal/member/**/*.go", "!$test"]
           deny:
             - {pkg: github.com/quorate/quorate/internal/backup/store$, desc: "cloud SDKs are for cmd/backup only"}
             - {pkg: github.com/quorate/quorate/internal/backup/job, desc: "cloud SDKs are for cmd/backup only"}
         status:
-          files: ["**/internal/operator/status/*.go", "**/internal/operator/backups/status_*.go", "!$test"]
+          files: ["**/internal/operator/status/*.go", "**/internal/operator/backups/**status*.go", "!$test"]
           deny:
             - {pkg: k8s.io/client-go, desc: "status is pure"}
             - {pkg: sigs.k8s.io/controller-runtime, desc: "status is pure"}
@@ -246,12 +232,12 @@ linters:
             - {pkg: k8s.io/client-go, desc: "builders are pure"}
             - {pkg: sigs.k8s.io/controller-runtime, desc: "builders are pure"}
         observe:
-          files: ["**/internal/operator/observe/*.go", "**/internal/operator/backups/observe_*.go", "!$test"]
+          files: ["**/internal/operator/observe/*.go", "**/internal/operator/backups/**observe*.go", "!$test"]
           deny:
             - {pkg: github.com/quorate/quorate/internal/operator/act, desc: "observe cannot write"}
             - {pkg: github.com/quorate/quorate/controllers, desc: "imports point down"}
         act:
-          files: ["**/internal/operator/act/*.go", "**/internal/operator/backups/*.go", "!$test"]
+          files: ["**/internal/operator/act/*.go", "**/internal/operator/backups/**", "!$test"]
           deny:
             - {pkg: github.com/quorate/quorate/controllers, desc: "imports point down"}
         member:

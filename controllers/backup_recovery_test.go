@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/advice"
-	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/health"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/test/cure"
@@ -210,19 +210,19 @@ func TestRecoveryOfHibernatedCluster(t *testing.T) {
 	s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Hibernated = true })
 	s.rotateRecipient()
 	s.runRecoveryCheck("no identity fits")
-	wantHealth := func(want scheduleplan.HealthState) { // A reconcile of the cluster would also stop its members.
-		health, err := s.backupObserver().ObserveHealth(t.Context(), getCluster(t, s.cluster))
+	wantHealth := func(want health.State) { // A reconcile of the cluster would also stop its members.
+		got, err := s.backupObserver().ObserveHealth(t.Context(), getCluster(t, s.cluster))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if health.State != want {
-			t.Errorf("the health is %+v, want %s", health, want)
+		if got.State != want {
+			t.Errorf("the health is %+v, want %s", got, want)
 		}
 	}
-	wantHealth(scheduleplan.HealthRecoveryBroken)
+	wantHealth(health.RecoveryBroken)
 	s.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.Encryption.SecretName = "lost" })
 	s.settleSchedule()
-	wantHealth(scheduleplan.HealthBlocked)
+	wantHealth(health.Blocked)
 }
 
 // TestDrillUsesTheBootstrap verifies that a drill selects its backup as the real recovery would, but never starts empty.

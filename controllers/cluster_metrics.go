@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/health"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
@@ -168,12 +168,12 @@ func clientGauges(o *state.Observation) (g gaugeValues) {
 	return g
 }
 
-func backupGauges(h scheduleplan.Health) (g gaugeValues) {
+func backupGauges(h health.Health) (g gaugeValues) {
 	if !h.LastVerifiedTime.IsZero() {
 		g.add(metricLastVerifiedBackup, float64(h.LastVerifiedTime.Unix()))
 	}
-	if h.State != scheduleplan.HealthUnknown {
-		g.add(metricBackupHealthy, oneIf(h.State == scheduleplan.HealthRecent))
+	if h.State != health.Unknown {
+		g.add(metricBackupHealthy, oneIf(h.State == health.Recent))
 	}
 	return g
 }

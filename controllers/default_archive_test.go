@@ -48,9 +48,8 @@ func TestArchiveByDefault(t *testing.T) {
 	s.wantArchiverAccess(true)
 	s.startArchive()
 
-	observed, err := s.backupObserver().ObserveSchedule(t.Context(), s.getSchedule())
-	if err != nil || observed.Observation.Policy.ArchiveFor != 7*24*time.Hour {
-		t.Errorf("retention does not keep the bases of the archive: %+v, %v", observed.Observation.Policy, err)
+	if policy := s.plan().Schedule.Observation.Policy; policy.ArchiveFor != 7*24*time.Hour {
+		t.Errorf("retention does not keep the bases of the archive: %+v", policy)
 	}
 
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Archive = &v1alpha1.Archive{} })

@@ -21,8 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/act"
-	"github.com/quorate/quorate/internal/operator/backups"
-	"github.com/quorate/quorate/internal/operator/backups/drillplan"
+	"github.com/quorate/quorate/internal/operator/backups/drill"
 	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -251,8 +250,7 @@ func TestDrillKeepsUnownedClusters(t *testing.T) {
 	other.OwnerReferences[0].UID = "another"
 	create(t, other)
 	for _, o := range []*v1alpha1.EtcdCluster{c, other, getCluster(t, s.cluster)} {
-		scope := &backups.DrillScope{Schedule: s.getSchedule(), DrillCluster: o}
-		if err := s.backupActor().DoDrillAction(t.Context(), scope, drillplan.Decision{Action: drillplan.Remove, Name: o.Name}); err == nil {
+		if err := s.actOnDrill(drill.Remove, o); err == nil {
 			t.Fatalf("EtcdCluster %s was deleted", o.Name)
 		}
 	}
@@ -284,23 +282,40 @@ func TestDrillActionPreconditions(t *testing.T) {
 	t.Parallel()
 	s := newDrillFixture(t)
 	c := s.wantDrillStarted()
-	scope := &backups.DrillScope{Schedule: s.getSchedule(), SourceCluster: s.cluster, DrillCluster: c.DeepCopy()}
-	startDecision := drillplan.Decision{Action: drillplan.Begin, Name: c.Name, Backup: s.backupName}
-	if err := s.backupActor().DoDrillAction(t.Context(), scope, startDecision); !errors.Is(err, act.ErrNotYet) {
+	stale := c.DeepCopy()
+	if err := s.actOnDrill(drill.Begin, c); !errors.Is(err, act.ErrNotYet) {
 		t.Errorf("creating an existing cluster: %v", err)
 	}
-	removeDecision := drillplan.Decision{Action: drillplan.Remove, Name: c.Name}
 	s.setClusterCondition(c, v1alpha1.ConditionStalled, "Any", "It changes.", nil)
-	if err := s.backupActor().DoDrillAction(t.Context(), scope, removeDecision); !apierrors.IsConflict(err) {
+	if err := s.actOnDrill(drill.Remove, stale); !apierrors.IsConflict(err) {
 		t.Errorf("deleting a modified cluster: %v", err)
 	}
-	scope.DrillCluster = c
 	for range 2 {
-		if err := s.backupActor().DoDrillAction(t.Context(), scope, removeDecision); err != nil {
+		if err := s.actOnDrill(drill.Remove, c); err != nil {
 			t.Fatal(err)
 		}
 	}
 	if remaining := s.listDrillClusters(); len(remaining) > 0 {
 		t.Errorf("%d drill clusters remain", len(remaining))
 	}
+}
+
+// actOnDrill performs an action as if c had been observed as the cluster of the drill.
+func (s *drillFixture) actOnDrill(action drill.Action, c *v1alpha1.EtcdCluster) error {
+	return s.act(&drill.Part{
+		Scope: s.plan().Scope, Cluster: c, Observation: drill.Observation{TempCluster: &drill.TempCluster{}},
+		Decision: drill.Decision{Action: action, Name: c.Name, Backup: s.backupName},
+	})
+}
+
+// TestInvalidDrillScheduleRests verifies that an invalid drill schedule is reported once, and not again as time passes.
+func TestInvalidDrillScheduleRests(t *testing.T) {
+	t.Parallel()
+	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) {
+		s.Spec.Schedule, s.Spec.Drill = "0 0 29 2 *", &v1alpha1.BackupDrill{Schedule: "61 * * * *"}
+	})
+	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "BadDrill", "spec.drill")
+
+	s.now = s.now.Add(time.Minute)
+	s.wantSteadyState()
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
+	"github.com/quorate/quorate/internal/operator/backups/scope"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/internal/operator/status"
 )
@@ -89,15 +90,15 @@ func (r *EtcdBackupReconciler) performAction(ctx context.Context, b *v1alpha1.Et
 	if err := r.confirmResponsibility(ctx, s.Cluster, b, &b.Status.Operator); err != nil {
 		return err
 	}
-	scope := &backups.BackupScope{Backup: b, Cluster: s.Cluster, SaveJob: s.SaveJob, Store: s.Store}
+	objects := &backups.BackupScope{Backup: b, Cluster: s.Cluster, SaveJob: s.SaveJob, Store: s.Store}
 	if d.Action == backupplan.Start {
-		scope.MemberImage = r.Observer.Renderer.VerifyingImage(b, s.Cluster)
+		objects.MemberImage = r.Observer.Renderer.VerifyingImage(b, s.Cluster)
 	}
-	err := r.backupActor().DoBackupAction(ctx, scope, d.Action)
+	err := r.backupActor().DoBackupAction(ctx, objects, d.Action)
 	if err != nil {
 		return err
 	}
-	text := backups.BackupPrinter(b).Print(d.Message)
+	text := scope.NewBackupPrinter(b).Print(d.Message)
 	log.FromContext(ctx).Info(text, "action", d.Action, "reason", d.Reason)
 	r.recordEvent(b, nil, d.Warn, string(d.Reason), string(d.Action), text)
 	return nil
@@ -131,7 +132,7 @@ func (r *EtcdBackupReconciler) updateStatus(ctx context.Context, b *v1alpha1.Etc
 		return err
 	}
 	if d.Outcome != "" && s.Observation.Outcome != d.Outcome {
-		text := backups.BackupPrinter(b).Print(d.Message)
+		text := scope.NewBackupPrinter(b).Print(d.Message)
 		log.FromContext(ctx).Info(text, "reason", d.Reason, "outcome", d.Outcome)
 		r.recordEvent(b, nil, d.Warn, string(d.Reason), string(d.Outcome), text)
 	}

@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backups/archiveplan"
+	"github.com/quorate/quorate/internal/operator/backups/archive"
 )
 
 // Per-cluster metrics. Every series has the labels namespace and name.
@@ -132,7 +132,7 @@ var (
 	metricArchiveGaps = newScheduleGauge("archive_gaps", "Number of times that etcd has compacted writes before they were archived.")
 )
 
-func setArchiveMetrics(schedule types.NamespacedName, d archiveplan.Decision, now time.Time) {
+func setArchiveMetrics(schedule types.NamespacedName, d archive.Decision, now time.Time) {
 	if d.StoredUntil.IsZero() {
 		deleteArchiveMetrics(schedule)
 		return

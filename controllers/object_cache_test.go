@@ -160,11 +160,11 @@ func TestCrowdedNamespace(t *testing.T) {
 			_, clusterErr := o.Observe(t.Context(), getCluster(t, s.cluster))
 			health, healthErr := backups.Observer{Observer: o}.ObserveHealth(t.Context(), getCluster(t, s.cluster))
 			_, unformedErr := o.Observe(t.Context(), unformed)
-			planned, scheduleErr := s.controller.observeAndPlan(t.Context(), backups.Observer{Observer: o}, s.getSchedule())
+			planned, scheduleErr := s.controller.observeAndPlan(t.Context(), o, client.ObjectKeyFromObject(s.schedule))
 			if err := errors.Join(clusterErr, healthErr, unformedErr, scheduleErr); err != nil {
 				t.Fatal(err)
 			}
-			if health.LastVerifiedName == "" || len(planned.observed.Backups) != 1 {
+			if health.LastVerifiedName == "" || len(planned.Scope.Backups) != 1 {
 				t.Errorf("the cluster's own backup was not found: %+v", health)
 			}
 		}

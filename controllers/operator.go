@@ -39,10 +39,6 @@ type Operator struct {
 
 func (o Operator) backupObserver() backups.Observer { return backups.Observer{Observer: o.Observer} }
 
-func (o Operator) liveBackupObserver() backups.Observer {
-	return backups.Observer{Observer: o.Observer.WithLiveReads()}
-}
-
 func (o Operator) backupActor() backups.Actor { return backups.Actor{Actor: o.Actor} }
 
 // now returns the current time in whole seconds, which is the precision of a status.

@@ -7,11 +7,13 @@ import (
 	"sync"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/observe/classify"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -116,4 +118,21 @@ func (r *rejectionTracker) activeRejections(c *v1alpha1.EtcdCluster, now time.Ti
 		failures[name] = entry.failure
 	}
 	return failures
+}
+
+// isRejectedCreation reports whether the API server rejected a new object, other than in a terminating namespace.
+func isRejectedCreation(err error) bool {
+	return isRejection(err) && !apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause)
+}
+
+// describeRejection returns the message for an object that the API server rejected.
+func describeRejection(object string, err error) message.Message {
+	if statusErr, ok := errors.AsType[*apierrors.StatusError](err); ok {
+		err = statusErr
+	}
+	m := message.Newf("Kubernetes refuses %s: %s", object, message.Clause(sanitizeError(err)))
+	if classifyActionError(err).Cause == state.CauseQuotaExceeded {
+		return m.Advise(advice.RaiseResourceQuota)
+	}
+	return m.Advise(advice.AllowRequest)
 }

@@ -13,8 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/act"
-	"github.com/quorate/quorate/internal/operator/backups"
-	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/schedule"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
@@ -115,32 +114,34 @@ func (s *scheduleFixture) reconcileWithRetries() {
 // it changed after the observation.
 func TestScheduleActionPreconditions(t *testing.T) {
 	t.Parallel()
+	const name = "often-202611280300"
 	s := newScheduleFixture(t, nil)
-	createDecision := scheduleplan.Decision{Action: scheduleplan.Make, Backup: "often-202611280300"}
-	scope := &backups.ScheduleScope{Schedule: s.getSchedule(), Store: s.getStore()}
-	for range 2 {
-		if err := s.backupActor().DoScheduleAction(t.Context(), scope, createDecision); err != nil {
+	observeFor := func(action schedule.Action) *schedule.Part {
+		part := s.plan().Schedule
+		part.Decision = schedule.Decision{Action: action, Backup: name}
+		return part
+	}
+	actTwice := func(part *schedule.Part) {
+		if err := errors.Join(s.act(part), s.act(part)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	s.wantBackups(createDecision.Backup)
-	deleteDecision := scheduleplan.Decision{Action: scheduleplan.Delete, Backup: createDecision.Backup}
-	if err := s.backupActor().DoScheduleAction(t.Context(), scope, deleteDecision); !errors.Is(err, act.ErrNotYet) {
+
+	beforeCreation := observeFor(schedule.Delete)
+	actTwice(observeFor(schedule.Make))
+	s.wantBackups(name)
+	if err := s.act(beforeCreation); !errors.Is(err, act.ErrNotYet) {
 		t.Errorf("deleting a backup that was not observed: %v", err)
 	}
-	backup := s.getBackup(createDecision.Backup)
-	scope.Backups = map[string]*v1alpha1.EtcdBackup{backup.Name: backup.DeepCopy()}
-	s.finishBackup(createDecision.Backup, true)
-	if err := s.backupActor().DoScheduleAction(t.Context(), scope, deleteDecision); !apierrors.IsConflict(err) {
+
+	beforeCompletion := observeFor(schedule.Delete)
+	s.finishBackup(name, true)
+	if err := s.act(beforeCompletion); !apierrors.IsConflict(err) {
 		t.Errorf("deleting a backup that completed after the observation: %v", err)
 	}
-	s.wantBackups(createDecision.Backup)
-	get(t, client.ObjectKeyFromObject(backup), scope.Backups[backup.Name])
-	for range 2 {
-		if err := s.backupActor().DoScheduleAction(t.Context(), scope, deleteDecision); err != nil {
-			t.Fatal(err)
-		}
-	}
+	s.wantBackups(name)
+
+	actTwice(observeFor(schedule.Delete))
 	s.wantBackups()
 }
 

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
@@ -30,11 +31,7 @@ func newScheduleFixture(t *testing.T, change func(*v1alpha1.EtcdBackupSchedule))
 	t.Helper()
 	s := newScheduleFixtureWithoutSecret(t, change)
 	s.createStoreSecret()
-	observed, err := s.backupObserver().ObserveSchedule(t.Context(), s.schedule)
-	if err != nil {
-		t.Fatal(err)
-	}
-	s.schedule.Status.Record.LastStoreCheckScope = observed.CheckScope // No store check is due at first.
+	s.schedule.Status.Record.LastStoreCheckScope = s.plan().Check.Inputs // No store check is due at first.
 	updateStatus(t, s.schedule)
 	return s
 }
@@ -64,6 +61,22 @@ func newHourlySchedule(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdBackupSchedule {
 	return s
 }
 
+// plan returns the observations and decisions of a reconcile that would begin now.
+func (s *scheduleFixture) plan() *backups.Plan {
+	s.t.Helper()
+	planned, err := s.controller.observeAndPlan(s.t.Context(), s.Observer, client.ObjectKeyFromObject(s.schedule))
+	if planned == nil {
+		s.t.Fatalf("the schedule has no plan: %v", err)
+	}
+	return planned
+}
+
+// act lets a part perform its decision.
+func (s *scheduleFixture) act(part backups.Part) error {
+	_, err := part.Act(s.t.Context(), s.Actor)
+	return err
+}
+
 // reconcileSchedule runs one reconcile.
 func (s *scheduleFixture) reconcileSchedule() (ctrl.Result, error) {
 	return s.controller.Reconcile(s.t.Context(), requestFor(s.schedule))
@@ -72,8 +85,7 @@ func (s *scheduleFixture) reconcileSchedule() (ctrl.Result, error) {
 // settleSchedule reconciles until a reconcile writes nothing, and returns the schedule.
 func (s *scheduleFixture) settleSchedule() *v1alpha1.EtcdBackupSchedule {
 	s.t.Helper()
-	// Times in a status have whole seconds, so the writes may end only with the current second.
-	for i, start := 0, time.Now(); i < 20 || time.Since(start) < 3*time.Second; i++ {
+	for range 20 {
 		before := s.writes.Load()
 		reconcileOnce(s.t, s.controller, s.schedule)
 		if s.writes.Load() == before {

@@ -18,8 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/act"
-	"github.com/quorate/quorate/internal/operator/backups"
-	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/storecheck"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/test/cure"
@@ -91,16 +90,34 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	s.finishStoreCheck(backupformat.Result{Reason: backupformat.Unreachable, Message: "nothing answers there"})
 	s.wantScheduleCondition(v1alpha1.ConditionStoreChecked, metav1.ConditionFalse, "StoreCheckFailed", "nothing answers there")
 	s.wantSteadyState()
-	job = s.startNextStoreCheck(job)
+	s.startNextStoreCheck(job)
 	s.finishStoreCheck(backupformat.Result{})
 	s.wantScheduleCondition(v1alpha1.ConditionStoreChecked, metav1.ConditionTrue, "StoreChecked", "")
 
 	// If the previous Job still exists, it is deleted first.
-	scope := &backups.ScheduleScope{Schedule: s.getSchedule(), StoreCheck: job}
-	if err := s.backupActor().DoScheduleAction(t.Context(), scope, scheduleplan.Decision{Action: scheduleplan.CheckStore}); !errors.Is(err, act.ErrNotYet) {
+	check := s.plan().Check
+	check.Decision.Action = storecheck.Start
+	if err := s.act(check); !errors.Is(err, act.ErrNotYet) {
 		t.Errorf("while the previous Job exists: %v", err)
 	}
 	wantNotFound[batchv1.Job](t, s.storeCheckJobKey())
+}
+
+// TestStoreCheckAfterClockWasSetBack verifies that one Job is enough although the last check seems to be newer than it.
+func TestStoreCheckAfterClockWasSetBack(t *testing.T) {
+	t.Parallel()
+	s := newScheduleFixture(t, nil)
+	current := s.getSchedule()
+	current.Status.LastStoreCheckTime, current.Status.Record.LastStoreCheckScope = new(metav1.NewTime(s.now.Add(30*time.Second))), "outdated"
+	updateStatus(t, current)
+
+	s.settleSchedule()
+	job := getAs[batchv1.Job](t, s.storeCheckJobKey())
+	s.finishStoreCheck(backupformat.Result{})
+	s.wantScheduleCondition(v1alpha1.ConditionStoreChecked, metav1.ConditionTrue, "StoreChecked", "")
+	if getAs[batchv1.Job](t, s.storeCheckJobKey()).UID != job.UID {
+		t.Error("the check was repeated")
+	}
 }
 
 func (s *scheduleFixture) storeCheckJobKey() client.ObjectKey {

@@ -29,6 +29,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backups"
+	"github.com/quorate/quorate/internal/operator/backups/archive"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -188,7 +189,7 @@ func backupHealthChanged() predicate.Predicate {
 		}),
 		updatePredicate(func(old, updated *v1alpha1.EtcdBackupSchedule) bool {
 			return old.Generation != updated.Generation || !old.Status.NextScheduleTime.Equal(updated.Status.NextScheduleTime) ||
-				!equality.Semantic.DeepEqual(backups.ArchivingCondition(old), backups.ArchivingCondition(updated)) ||
+				!equality.Semantic.DeepEqual(archive.PublishedCondition(old), archive.PublishedCondition(updated)) ||
 				!old.Status.LastStoreCheckTime.Equal(updated.Status.LastStoreCheckTime) || (old.Status.Recovery == nil) != (updated.Status.Recovery == nil) ||
 				!equality.Semantic.DeepEqual(old.Status.LastDrill, updated.Status.LastDrill) ||
 				backups.ScheduleBlocker(old).String() != backups.ScheduleBlocker(updated).String()

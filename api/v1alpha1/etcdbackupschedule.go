@@ -266,6 +266,15 @@ type ScheduleRecord struct {
 	// +optional
 	LastStoreCheckScope string `json:"lastStoreCheckScope,omitempty"`
 
+	// UID of the Job of that check.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	LastStoreCheckJobUID string `json:"lastStoreCheckJobUID,omitempty"`
+
+	// Whether that check has failed. It is then repeated sooner.
+	// +optional
+	LastStoreCheckFailed bool `json:"lastStoreCheckFailed,omitempty"`
+
 	// The inputs of the last backup. If the store or the timeline changes, the schedule makes a
 	// backup at once. After a failed backup, so does a change of the Secrets.
 	// +optional

@@ -57,7 +57,7 @@ func testOperatorPermissions(t *testing.T) {
 		"get secrets":                             "yes",
 		"create pods --subresource=exec":          "no",
 		"create pods --subresource=eviction":      "yes",
-		"delete etcdclusters":                     "yes", // for drills; internal/operator/backups/act_drill.go deletes no other cluster
+		"delete etcdclusters":                     "yes", // for drills; internal/operator/backups/drill/act.go deletes no other cluster
 		"deletecollection etcdclusters":           "no",
 		"patch etcdclusters --subresource=status": "yes",
 		"delete persistentvolumes":                "no",

@@ -61,12 +61,12 @@ func (c *Cluster) seedChecks(ctx context.Context, s *v1alpha1.EtcdBackupSchedule
 		objects.WithIndex(index.Kind, index.Name, index.Extract)
 	}
 	observer := &observe.Observer{Cached: objects.WithObjects(store.DeepCopy()).Build(), Live: api, Secrets: observe.NewSecretCache(api, time.Hour), Now: time.Now}
-	ofSchedule, scheduleErr := backups.Observer{Observer: observer}.ObserveSchedule(ctx, s)
+	ofSchedule, scheduleErr := backups.ObserveSchedule(ctx, observer, s, resource.JobInputs{})
 	ofStore, storeErr := stores.Observe(ctx, observer, store)
 	if err := errors.Join(scheduleErr, storeErr); err != nil {
 		return err
 	}
-	s.Status.Record.LastStoreCheckScope, s.Status.LastStoreCheckTime, s.Status.Record.LastBackupInputs = ofSchedule.CheckScope, &now, ofSchedule.BackupInputs
+	s.Status.Record.LastStoreCheckScope, s.Status.LastStoreCheckTime, s.Status.Record.LastBackupInputs = ofSchedule.Check.Inputs, &now, ofSchedule.Scope.Inputs
 	store.Status.Record.LastCheckInputs, store.Status.LastCheckTime = ofStore.Inputs, &now
 	store.Status.Conditions = []metav1.Condition{
 		{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: string(reason.Writable), LastTransitionTime: now},

@@ -1908,6 +1908,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: lastDrillBootstrap
       type:
         scalar: string
+    - name: lastStoreCheckFailed
+      type:
+        scalar: boolean
+    - name: lastStoreCheckJobUID
+      type:
+        scalar: string
     - name: lastStoreCheckScope
       type:
         scalar: string

@@ -1763,6 +1763,11 @@ spec:
                   lastDrillBootstrap:
                     maxLength: 64
                     type: string
+                  lastStoreCheckFailed:
+                    type: boolean
+                  lastStoreCheckJobUID:
+                    maxLength: 64
+                    type: string
                   lastStoreCheckScope:
                     maxLength: 64
                     type: string

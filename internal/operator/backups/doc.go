@@ -1,6 +1,9 @@
-// Package backups has what the controllers of EtcdBackup and EtcdBackupSchedule observe, do and report. Each file is named
-// after its step: observe_, act_ or status_. The restore of a cluster is part of the cluster's reconcile.
+// Package backups has what the controllers of EtcdBackup and EtcdBackupSchedule observe, do and report.
+// The restore of a cluster is part of the cluster's reconcile.
 //
-// The subpackages decide, and are pure: backupplan about one EtcdBackup, scheduleplan about a schedule's backups and its store,
-// drillplan about drills, and archiveplan about the archiver. Package timetable computes when a backup, a drill or a defragmentation is due.
+// A schedule consists of parts, which a [Plan] connects. Each is a package with an observation, a pure function Next, an action and a
+// status: schedule creates backups, storecheck checks the store, drill tests a restore, and archive runs the archiver.
+// They share package scope, and the pure packages summary, health and timetable.
+//
+// The files named observe_backup, act_backup and status_backup are about one EtcdBackup. Package backupplan decides about it.
 package backups

@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 var now = time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
@@ -72,4 +73,12 @@ func must(t *testing.T, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// observeSchedule returns the plan for a schedule on a fake API server that has the objects.
+func observeSchedule(t *testing.T, s *v1alpha1.EtcdBackupSchedule, objects ...client.Object) *Plan {
+	t.Helper()
+	p, err := ObserveSchedule(t.Context(), newTestObserver(objects...).Observer, s, resource.JobInputs{})
+	must(t, err)
+	return p
 }

@@ -5,16 +5,14 @@ import (
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/storeref"
-	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
+	"github.com/quorate/quorate/internal/operator/backups/scope"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -23,7 +21,7 @@ import (
 // BackupResult is the observation of one EtcdBackup, with the objects needed to act on it.
 type BackupResult struct {
 	Observation backupplan.Observation
-	source
+	scope.Source
 	// Store is nil if the store of the backup does not exist.
 	Store *v1alpha1.EtcdBackupStore
 	// SaveJob is the Job that saves the backup. It is nil if the Job does not exist.
@@ -35,11 +33,11 @@ type BackupResult struct {
 // ObserveBackup observes one EtcdBackup, its cluster, its Jobs and the Secrets that they need. An error means that
 // Kubernetes could not be read.
 func (o Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*BackupResult, error) {
-	src, err := o.observeSource(ctx, b.Namespace, b.Spec.SourceName(), b.Spec.StoreName, b.Spec.External)
+	src, err := scope.ObserveSource(ctx, o.Observer, b.Namespace, b.Spec.SourceName(), b.Spec.StoreName, b.Spec.External)
 	if err != nil {
 		return nil, err
 	}
-	res, cluster := &BackupResult{source: src}, src.Cluster
+	res, cluster := &BackupResult{Source: src}, src.Cluster
 	saveJob, saveStatus, err := o.ObserveJob(ctx, b, resource.SaveJobName(b.Name))
 	if err != nil {
 		return nil, err
@@ -65,7 +63,7 @@ func (o Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*B
 		Name: b.Name, WithoutQuorum: b.Spec.WithoutQuorum, Deleting: b.DeletionTimestamp != nil, DeleteData: deleteData,
 		Started: b.Status.StartTime != nil || saveJob != nil, MaybePartlyDeleted: b.Status.Record.MaybePartlyDeleted,
 		Outcome: observe.RecordedOutcome(b), Location: resource.BackupLocation(b, store, manifest), StoreName: storeref.OfBackup(b, cluster),
-		Cluster: src.summary, ReplacedByRestore: findReplacingRestore(b, cluster), SaveJob: saveStatus, EraseJob: eraseStatus,
+		Cluster: src.State, ReplacedByRestore: findReplacingRestore(b, cluster), SaveJob: saveStatus, EraseJob: eraseStatus,
 	}
 	res.Copy = o.observeCopy(ctx, res)
 	if err := o.observeBackupOrigin(ctx, b, res); err != nil {
@@ -78,7 +76,7 @@ func (o Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*B
 		return nil, err
 	}
 	if deleteData == backupplan.DeleteDataRequested && eraseStatus.State == state.JobAbsent {
-		res.Observation.NeededBy, err = o.findDependentRestore(ctx, b)
+		res.Observation.NeededBy, err = scope.FindDependentRestore(ctx, o.Observer, b)
 	}
 	return res, err
 }
@@ -94,7 +92,7 @@ func (o Observer) observeCopy(ctx context.Context, res *BackupResult) memberapi.
 		return memberapi.Transfer{}
 	}
 	if secret, _ := o.GetOwnedSecret(ctx, res.Cluster, pki.OperatorTLS); secret != nil {
-		reports, _ := o.askAgents(ctx, res.Cluster, secret.Data)
+		reports, _ := scope.AskAgents(ctx, o.Observer, res.Cluster, secret.Data)
 		for _, r := range reports {
 			if r.Etcd != nil && r.Etcd.Sending != nil {
 				return *r.Etcd.Sending
@@ -125,8 +123,8 @@ func (o Observer) observeJobInputs(ctx context.Context, b *v1alpha1.EtcdBackup, 
 	if obs.VolumeProblem, err = o.CheckStoreVolume(ctx, b.Namespace, store); err != nil {
 		return err
 	}
-	if saves && res.secretProblem != nil {
-		obs.SecretProblem = res.secretProblem
+	if saves && res.SecretProblem != nil {
+		obs.SecretProblem = res.SecretProblem
 		return nil
 	}
 	needs := observe.KeyNeeds{Write: saves, Decrypt: saves && (!observe.HasOfflineIdentities(store) || b.Spec.Verification == v1alpha1.VerificationRestore)}
@@ -155,20 +153,4 @@ func findReplacingRestore(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) strin
 		return ""
 	}
 	return r.Name
-}
-
-// summarizeCluster returns the state of a cluster for backup planning. It relies on the conditions that the
-// EtcdCluster controller maintains. c may be nil.
-func summarizeCluster(name string, c *v1alpha1.EtcdCluster) backupplan.Cluster {
-	out := backupplan.Cluster{Name: name}
-	if c == nil || c.DeletionTimestamp != nil {
-		return out
-	}
-	out.Found, out.Formed, out.Hibernated, out.Fenced = true, c.Status.ClusterID != "", c.Spec.Hibernated, c.Status.Record.Fence != ""
-	out.AwaitsCheck, out.HasFinding = c.Status.Record.DataCheck == v1alpha1.DataCheckPending, c.Status.Record.DataCheck == v1alpha1.DataCheckFailed
-	if quorum := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable); quorum != nil {
-		out.HasQuorum, out.QuorumUnknown = quorum.Status == metav1.ConditionTrue, quorum.Status == metav1.ConditionUnknown
-		out.QuorumMessage = diagnosis.Read(c.Status.Conditions, c.Status.Diagnoses, quorum.Type).Explanation()
-	}
-	return out
 }

@@ -14,7 +14,10 @@ import (
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/message"
-	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/archive"
+	"github.com/quorate/quorate/internal/operator/backups/health"
+	"github.com/quorate/quorate/internal/operator/backups/scope"
+	"github.com/quorate/quorate/internal/operator/backups/summary"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -22,72 +25,72 @@ import (
 
 // ObserveHealth returns the health of a cluster's backups. No destructive action depends on it, so even a confirming
 // observer lists backups and schedules from the cache.
-func (o Observer) ObserveHealth(ctx context.Context, c *v1alpha1.EtcdCluster) (scheduleplan.Health, error) {
+func (o Observer) ObserveHealth(ctx context.Context, c *v1alpha1.EtcdCluster) (health.Health, error) {
 	schedules, err := o.ListSchedulesOf(ctx, client.ObjectKeyFromObject(c))
 	if err != nil {
-		return scheduleplan.Health{}, err
+		return health.Health{}, err
 	}
-	summary := scheduleplan.Cluster{
+	cluster := summary.Cluster{
 		Name: c.Name, Formed: c.Status.ClusterID != "", Hibernated: c.Spec.Hibernated, Fenced: c.Status.Record.Fence != "",
 		Restored: c.Status.Record.Restore != nil,
 	}
-	health, err := o.evaluateBackupHealth(ctx, c.Namespace, summary, c, schedules)
+	h, err := o.evaluateBackupHealth(ctx, c.Namespace, cluster, c, schedules)
 	if s := observe.FindArchivingSchedule(schedules); s != nil {
-		health = health.WithArchive(summarizeArchive(s, c))
+		h = h.WithArchive(archive.Summarize(s, c))
 	}
-	return health, err
+	return h, err
 }
 
 // ObserveExternalHealth returns the health of the backups of an external etcd. It is unknown unless a schedule of this
 // operator names that etcd, because nothing else shows that the etcd still exists.
-func (o Observer) ObserveExternalHealth(ctx context.Context, name client.ObjectKey) (h scheduleplan.Health, scheduled bool, _ error) {
+func (o Observer) ObserveExternalHealth(ctx context.Context, name client.ObjectKey) (h health.Health, scheduled bool, _ error) {
 	schedules, err := o.ListSchedulesOf(ctx, name)
 	if !slices.ContainsFunc(schedules, func(s v1alpha1.EtcdBackupSchedule) bool { return s.Status.Operator == o.Self }) {
 		return h, false, err
 	}
-	h, err = o.evaluateBackupHealth(ctx, name.Namespace, scheduleplan.Cluster{Name: name.Name, Formed: true}, nil, schedules)
+	h, err = o.evaluateBackupHealth(ctx, name.Namespace, summary.Cluster{Name: name.Name, Formed: true}, nil, schedules)
 	return h, true, err
 }
 
 // evaluateBackupHealth returns the health of all backups of a source. c is nil for an external etcd.
 func (o Observer) evaluateBackupHealth(
-	ctx context.Context, namespace string, summary scheduleplan.Cluster, c *v1alpha1.EtcdCluster, schedules []v1alpha1.EtcdBackupSchedule,
-) (scheduleplan.Health, error) {
+	ctx context.Context, namespace string, cluster summary.Cluster, c *v1alpha1.EtcdCluster, schedules []v1alpha1.EtcdBackupSchedule,
+) (health.Health, error) {
 	backups := &v1alpha1.EtcdBackupList{}
-	if err := o.CacheReader().List(ctx, backups, client.InNamespace(namespace), objectcache.OfSource(summary.Name), client.UnsafeDisableDeepCopy); err != nil {
-		return scheduleplan.Health{}, fmt.Errorf("list EtcdBackups: %w", err)
+	if err := o.CacheReader().List(ctx, backups, client.InNamespace(namespace), objectcache.OfSource(cluster.Name), client.UnsafeDisableDeepCopy); err != nil {
+		return health.Health{}, fmt.Errorf("list EtcdBackups: %w", err)
 	}
-	var clusterBackups []scheduleplan.Backup
+	var clusterBackups []summary.Backup
 	for i := range backups.Items {
-		if b := &backups.Items[i]; isBackupOfCluster(b, c) {
-			clusterBackups = append(clusterBackups, summarizeBackup(b, o.Now()))
+		if b := &backups.Items[i]; scope.IsBackupOfCluster(b, c) {
+			clusterBackups = append(clusterBackups, scope.SummarizeBackup(b, o.Now()))
 		}
 	}
-	var sources []scheduleplan.Source
+	var sources []health.Source
 	for i := range schedules {
 		store, _, err := o.GetStore(ctx, namespace, storeref.Name(schedules[i].Spec.StoreName, c))
 		if err != nil {
-			return scheduleplan.Health{}, err
+			return health.Health{}, err
 		}
 		sources = append(sources, summarizeSchedule(&schedules[i], c, store))
 	}
-	health := o.checkStorePVC(ctx, scheduleplan.HealthOf(clusterBackups, sources, summary, o.Now()), backups.Items)
+	h := o.checkStorePVC(ctx, health.Of(clusterBackups, sources, cluster, o.Now()), backups.Items)
 	if storeref.OfRecovery(c) == "" {
 		if c != nil && c.Spec.Bootstrap != nil {
-			health = health.WithoutRecovery(c.Spec.Bootstrap.Copy,
+			h = h.WithoutRecovery(c.Spec.Bootstrap.Copy,
 				advice.RecoverNewestBackup.With("store", cmp.Or(findOwnStore(c, schedules), c.Spec.StoreName)).If(c.Spec.Bootstrap.Restore != nil))
 		}
-		return health, nil
+		return h, nil
 	}
 	recovery, err := o.observeRecovery(ctx, c, schedules, backups.Items)
-	return health.WithRecovery(recovery, summary), err
+	return h.WithRecovery(recovery, cluster), err
 }
 
 // checkStorePVC changes the health from recent or blocked to missing if the PVC with the last backup is deleted or terminating.
 // Finished Jobs keep a terminating PVC for up to a day, and its data can be rescued only until then. If the PVC cannot
 // be read, the health is returned unchanged.
-func (o Observer) checkStorePVC(ctx context.Context, h scheduleplan.Health, backups []v1alpha1.EtcdBackup) scheduleplan.Health {
-	if h.State != scheduleplan.HealthRecent && h.State != scheduleplan.HealthBlocked {
+func (o Observer) checkStorePVC(ctx context.Context, h health.Health, backups []v1alpha1.EtcdBackup) health.Health {
+	if h.State != health.Recent && h.State != health.Blocked {
 		return h
 	}
 	for i := range backups {
@@ -99,10 +102,10 @@ func (o Observer) checkStorePVC(ctx context.Context, h scheduleplan.Health, back
 		pvc := &corev1.PersistentVolumeClaim{}
 		switch err := o.Live.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: name}, pvc); {
 		case apierrors.IsNotFound(err):
-			h.State, h.Message = scheduleplan.HealthMissing, message.Newf("PVC %q with the last verified backup, EtcdBackup %q, does not exist any more", name, b.Name).
+			h.State, h.Message = health.Missing, message.Newf("PVC %q with the last verified backup, EtcdBackup %q, does not exist any more", name, b.Name).
 				Advise(advice.CreateStorePVC.With("pvc", name), advice.MakeNewBackup.With("store", b.Status.StoreName))
 		case err == nil && pvc.DeletionTimestamp != nil:
-			h.State, h.Message = scheduleplan.HealthMissing, message.Newf("PVC %q with the last verified backup, EtcdBackup %q, is being deleted", name, b.Name).
+			h.State, h.Message = health.Missing, message.Newf("PVC %q with the last verified backup, EtcdBackup %q, is being deleted", name, b.Name).
 				Advise(advice.RetainStoreVolume.With("volume", pvc.Spec.VolumeName))
 		}
 	}

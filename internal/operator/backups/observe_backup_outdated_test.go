@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/backups/scope"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -34,9 +35,8 @@ func TestOutdatedBackup(t *testing.T) {
 			b.Status.StartTime = new(metav1.NewTime(now))
 		}
 		b.Status.ScheduleName = s.Name
-		res, err := newTestObserver(b, newStore("s3://b", c.secret)).ObserveSchedule(t.Context(), s)
-		must(t, err)
-		if got := res.Observation.Backups; len(got) != 1 || got[0].Outdated != c.want {
+		p := observeSchedule(t, s, b, newStore("s3://b", c.secret))
+		if got := p.Schedule.Observation.Backups; len(got) != 1 || got[0].Outdated != c.want {
 			t.Errorf("%s: the backups are %+v, want one with Outdated %t", c.name, got, c.want)
 		}
 	}
@@ -48,7 +48,7 @@ func TestWaitingBackup(t *testing.T) {
 	} {
 		b := &v1alpha1.EtcdBackup{}
 		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(reason)}}
-		if got := summarizeBackup(b, now).WaitReason; got != want {
+		if got := scope.SummarizeBackup(b, now).WaitReason; got != want {
 			t.Errorf("%s: it waits for %q, want %q", reason, got, want)
 		}
 	}
@@ -79,9 +79,8 @@ func TestOutdatedBackupWithAJob(t *testing.T) {
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "a", Labels: map[string]string{batchv1.JobNameLabel: job.Name}}}
 		c.change(job, pod)
 		b.Status.ScheduleName = s.Name
-		res, err := newTestObserver(b, job, pod, newStore("volume://backups", "")).ObserveSchedule(t.Context(), s)
-		must(t, err)
-		if got := res.Observation.Backups[0].Outdated; got != c.want {
+		p := observeSchedule(t, s, b, job, pod, newStore("volume://backups", ""))
+		if got := p.Schedule.Observation.Backups[0].Outdated; got != c.want {
 			t.Errorf("%s: Outdated is %t", name, got)
 		}
 	}

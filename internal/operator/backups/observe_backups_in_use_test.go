@@ -8,7 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/schedule"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
@@ -74,9 +74,8 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 		"by its stored name":           {newRestore(v1alpha1.BackupSelector{StoredName: "hourly-202601011100.u1"}), true},
 		"from a file":                  {newRestore(v1alpha1.BackupSelector{StoreName: store.Name, File: "snapshot.db"}), false},
 	} {
-		res, err := newTestObserver(store, newCluster(setFormed), newBackup(now.Add(-time.Hour)), newBackup(now), c.restore).ObserveSchedule(t.Context(), s)
-		must(t, err)
-		if d := scheduleplan.Next(res.Observation, now.Add(2*time.Minute)); (d.Action != scheduleplan.Delete) != c.wantKept {
+		p := observeSchedule(t, s, store, newCluster(setFormed), newBackup(now.Add(-time.Hour)), newBackup(now), c.restore)
+		if d := schedule.Next(p.Schedule.Observation, now.Add(2*time.Minute)); (d.Action != schedule.Delete) != c.wantKept {
 			t.Errorf("%s: got decision %q %s; want the backup of 11:00 kept: %v", name, d.Action, d.Backup, c.wantKept)
 		}
 		toDelete := newBackup(now.Add(-time.Hour)).(*v1alpha1.EtcdBackup)

@@ -6,7 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/storecheck"
 )
 
 // TestStoreCheckNeedsCredentials verifies that naming an unrelated Secret does not start the store check. Without
@@ -22,9 +22,8 @@ func TestStoreCheckNeedsCredentials(t *testing.T) {
 	} {
 		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "yearly", CreationTimestamp: metav1.NewTime(now.AddDate(0, 0, -8))}}
 		s.Spec.ClusterName, s.Spec.Schedule = "demo", "0 0 1 6 *"
-		res, err := newTestObserver(newCluster(setFormed), newStore("s3://bucket", "any"), newSecret("any", c.keys...)).ObserveSchedule(t.Context(), s)
-		must(t, err)
-		if started := scheduleplan.Next(res.Observation, now).Action == scheduleplan.CheckStore; started != c.wantStart {
+		p := observeSchedule(t, s, newCluster(setFormed), newStore("s3://bucket", "any"), newSecret("any", c.keys...))
+		if started := p.Check.Decision.Action == storecheck.Start; started != c.wantStart {
 			t.Errorf("%s: the Job starts: %v, want %v", name, started, c.wantStart)
 		}
 	}

@@ -2,16 +2,15 @@ package backups
 
 import (
 	"fmt"
-	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
-	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/scope"
+	"github.com/quorate/quorate/internal/operator/backups/storecheck"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/internal/operator/status"
 )
@@ -20,10 +19,10 @@ import (
 func ForBackup(
 	b *v1alpha1.EtcdBackup, o backupplan.Observation, d backupplan.Decision, operator string, jobCreatedAt, now metav1.Time,
 ) v1alpha1.EtcdBackupStatus {
-	s, printer := *b.Status.DeepCopy(), BackupPrinter(b)
+	s, printer := *b.Status.DeepCopy(), scope.NewBackupPrinter(b)
 	// The schedule sets this condition with a patch. It leaves status.diagnoses alone, because this controller could not remove its entries.
 	if c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionAvailable); c != nil && c.Status == metav1.ConditionFalse {
-		c.Message = printer.Print(scheduleplan.DescribeMissingData(b.Name))
+		c.Message = printer.Print(storecheck.DescribeMissingData(b.Name))
 	}
 	if !d.IsAboutDeletion() {
 		meta.RemoveStatusCondition(&s.Conditions, v1alpha1.ConditionDataDeleted)
@@ -60,11 +59,6 @@ func ForBackup(
 	}
 	s.Diagnoses = printer.Diagnoses(s.Conditions)
 	return s
-}
-
-// BackupPrinter returns the printer for the conditions and the Events of an EtcdBackup.
-func BackupPrinter(b *v1alpha1.EtcdBackup) *diagnosis.Printer {
-	return diagnosis.NewPrinter(b.Namespace, b.Spec.SourceName(), b.Status.Diagnoses)
 }
 
 // backupKstatusType returns the condition type to pass to status.WithKstatusCondition.
@@ -106,28 +100,20 @@ func finishedBackupConditions(conds []metav1.Condition, outcome backupplan.Outco
 // setBackupDetails copies the details of a complete backup from its manifest into s.
 func setBackupDetails(s *v1alpha1.EtcdBackupStatus, o backupplan.Observation, d backupplan.Decision, now metav1.Time) {
 	m := d.Manifest
-	s.CompletionTime, s.Duration = &now, durationOrNil(m.Duration())
+	s.CompletionTime, s.Duration = &now, scope.DurationOrNil(m.Duration())
 	if o.Inherited != nil || o.LateFindJob != nil {
-		s.StartTime, s.CompletionTime = timeOrNil(m.CreatedAt), timeOrNil(m.CreatedAt.Add(m.Duration()))
+		s.StartTime, s.CompletionTime = scope.TimeOrNil(m.CreatedAt), scope.TimeOrNil(m.CreatedAt.Add(m.Duration()))
 	}
 	if m.Timeline.ID != 0 {
 		s.Timeline = resource.TimelineToAPI(m.Timeline)
 	}
-	s.SaveDuration, s.ReadBackDuration = durationOrNil(m.SaveDuration()), durationOrNil(m.ReadBackDuration())
+	s.SaveDuration, s.ReadBackDuration = scope.DurationOrNil(m.SaveDuration()), scope.DurationOrNil(m.ReadBackDuration())
 	s.Location, s.Revision, s.SHA256 = o.Location, m.Revision, m.Plain.SHA256
 	s.SizeBytes, s.StoredSizeBytes, s.DisplaySize = m.Plain.Size, m.Stored.Size, formatBytes(m.Plain.Size)
 	s.Verified = v1alpha1.BackupVerification(m.Verification)
 	s.ConfirmedBy = m.ConfirmedBy
 	s.ClusterID, s.EtcdVersion = m.Cluster.ID, m.EtcdVersion
 	s.HashKV = &v1alpha1.BackupHashKV{Revision: m.HashKV.Revision, CompactRevision: m.HashKV.CompactRevision, Hash: int64(m.HashKV.Hash)}
-}
-
-// durationOrNil returns nil for zero, which means unknown, and for a duration with which the API server would reject the whole status.
-func durationOrNil(d time.Duration) *metav1.Duration {
-	if d <= 0 || d > 99_999*time.Hour {
-		return nil
-	}
-	return &metav1.Duration{Duration: d.Round(time.Millisecond)}
 }
 
 // formatBytes formats a byte count with a binary unit, for example 1.5GiB.

@@ -4,14 +4,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/health"
 )
 
 // TestNextDeadline verifies each cause for which an idle cluster is reconciled at a certain time.
 func TestNextDeadline(t *testing.T) {
 	c, want := newCluster(), time.Date(2030, 1, 1, 3, 0, 0, 0, time.UTC)
 	o := &Observer{Secrets: NewSecretCache(largeSecretReader{}, time.Minute), Now: func() time.Time { return want.Add(-time.Minute) }}
-	for i, res := range []*Result{{NextCheck: want}, {NextCheck: want.Add(time.Hour), NextPVCExpiry: want}, {Backups: scheduleplan.Health{OverdueAt: want}}} {
+	for i, res := range []*Result{{NextCheck: want}, {NextCheck: want.Add(time.Hour), NextPVCExpiry: want}, {Backups: health.Health{OverdueAt: want}}} {
 		if got := o.NextDeadline(c, res); !got.Equal(want) {
 			t.Errorf("case %d: got %s", i, got)
 		}

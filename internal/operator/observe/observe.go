@@ -24,7 +24,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
-	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/health"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -116,7 +116,7 @@ type Result struct {
 	// Etcd is a client for the cluster. It is nil if no member was running.
 	Etcd etcdclient.Changer
 	// Backups is the health of the cluster's backups. The caller gets it from package backups.
-	Backups scheduleplan.Health
+	Backups health.Health
 	// OldNames is the state of what the cluster has replaced in a move. The caller gets it from CheckOldNames.
 	OldNames OldNames
 	// WitnessJob is the Job that asks the store at a cold start, and NextWitness the one that would replace it. Each may be nil.

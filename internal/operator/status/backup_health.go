@@ -5,36 +5,36 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/diagnosis"
-	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/health"
 )
 
 // BackupHealthCondition converts the health of backups into a condition of the given type.
-func BackupHealthCondition(conditionType string, h scheduleplan.Health, printer *diagnosis.Printer) metav1.Condition {
+func BackupHealthCondition(conditionType string, h health.Health, printer *diagnosis.Printer) metav1.Condition {
 	c := metav1.Condition{Type: conditionType, Message: printer.Print(h.Message)}
 	switch h.State {
-	case scheduleplan.HealthRecent:
+	case health.Recent:
 		c.Status, c.Reason = metav1.ConditionTrue, string(reason.BackupRecent)
-	case scheduleplan.HealthFailed:
+	case health.Failed:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.BackupFailed)
-	case scheduleplan.HealthBlocked:
+	case health.Blocked:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.BackupBlocked)
-	case scheduleplan.HealthMissing:
+	case health.Missing:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.BackupMissing)
-	case scheduleplan.HealthDrillFailed:
+	case health.DrillFailed:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.DrillFailed)
-	case scheduleplan.HealthFormerBackups:
+	case health.FormerBackups:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.FormerBackupsFound)
-	case scheduleplan.HealthDescendant:
+	case health.Descendant:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.DescendantFound)
-	case scheduleplan.HealthRecoveryBroken:
+	case health.RecoveryBroken:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.RecoveryBroken)
-	case scheduleplan.HealthCheckingRecovery:
+	case health.CheckingRecovery:
 		c.Status, c.Reason = metav1.ConditionUnknown, string(reason.CheckingRecovery)
-	case scheduleplan.HealthArchiveStarting:
+	case health.ArchiveStarting:
 		c.Status, c.Reason = metav1.ConditionUnknown, string(reason.ArchiveStarting)
-	case scheduleplan.HealthArchiveBroken:
+	case health.ArchiveBroken:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.ArchiveBroken)
-	case scheduleplan.HealthOverdue:
+	case health.Overdue:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.BackupOverdue)
 	default:
 		c.Status, c.Reason = metav1.ConditionUnknown, string(reason.NoBackup)

@@ -2,6 +2,7 @@ package status_test
 
 import (
 	"testing"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -12,9 +13,13 @@ import (
 	"github.com/quorate/quorate/internal/backup/retention"
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups"
+	"github.com/quorate/quorate/internal/operator/backups/archive"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
-	"github.com/quorate/quorate/internal/operator/backups/drillplan"
-	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/drill"
+	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/scope"
+	"github.com/quorate/quorate/internal/operator/backups/storecheck"
+	"github.com/quorate/quorate/internal/operator/backups/summary"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/status"
@@ -58,7 +63,7 @@ func TestBackupHealthInTools(t *testing.T) {
 }
 
 func TestScheduleHealthInTools(t *testing.T) {
-	type view = backups.ScheduleView
+	type view = backups.Plan
 	slots, err := timetable.Parse("0 3 * * *", "")
 	if err != nil {
 		t.Fatal(err)
@@ -66,21 +71,21 @@ func TestScheduleHealthInTools(t *testing.T) {
 	withBackup := func(s retention.State, days int) func(*view) {
 		return func(v *view) {
 			created := firstObserved.AddDate(0, 0, -days)
-			v.Observation.Created = created
-			v.Observation.Backups = []scheduleplan.Backup{{Backup: retention.Backup{Name: "a", Created: created, State: s, Verified: retention.Hash}}}
+			v.Schedule.Observation.Created = created
+			v.Schedule.Observation.Backups = []summary.Backup{{Backup: retention.Backup{Name: "a", Created: created, State: s, Verified: retention.Hash}}}
 		}
 	}
-	withDrill := func(result drillplan.Result) func(*view) {
+	withDrill := func(result drill.Result) func(*view) {
 		return func(v *view) {
-			v.Drill.Observation.Enabled, v.Drill.Performed = true, drillplan.Decision{Action: drillplan.Record, Outcome: drillplan.Outcome{Result: result}}
+			v.Drill.Observation.Enabled, v.Drill.Ended = true, &drill.Outcome{Result: result}
+			v.Drill.Observation.Drill.Slots, v.Drill.Observation.Cluster.Found = slots, true
 		}
 	}
 	withBadDrill := func(v *view) {
-		v.Drill.Observation = drillplan.Observation{Enabled: true, SpecError: message.New("spec.drill.schedule")}
-		v.Drill.Decision = drillplan.Next(v.Drill.Observation, firstObserved.Time)
+		v.Drill.Observation = drill.Observation{Enabled: true, SpecError: message.New("spec.drill.schedule")}
 	}
 	withoutSecret := func(v *view) {
-		v.Observation.TemplateProblem = &scheduleplan.Problem{Reason: reason.SecretInvalid}
+		v.Schedule.Observation.TemplateProblem = &summary.Problem{Reason: reason.SecretInvalid}
 	}
 	for name, c := range map[string]struct {
 		change       func(*view)
@@ -93,31 +98,32 @@ func TestScheduleHealthInTools(t *testing.T) {
 		"backup missing":  {withBackup(retention.Missing, 0), "BackupMissing", degraded, degraded},
 		"overdue":         {withBackup(retention.Complete, 3), "BackupOverdue", degraded, degraded},
 		"catching up":     {withBackup(retention.Running, 3), "BackupOverdue", progressing, degraded},
-		"drill succeeded": {withDrill(drillplan.Equal), "Scheduled", healthy, healthy},
-		"drill failed":    {withDrill(drillplan.Failed), "DrillFailed", degraded, degraded},
+		"drill succeeded": {withDrill(drill.Equal), "Scheduled", healthy, healthy},
+		"drill failed":    {withDrill(drill.Failed), "DrillFailed", degraded, degraded},
 		"invalid drill":   {withBadDrill, "BadDrill", degraded, degraded},
 		"no Secret":       {withoutSecret, "SecretInvalid", degraded, degraded},
-		"invalid spec":    {func(v *view) { v.Observation.SpecError = message.New("spec.timeZone") }, "BadSchedule", degraded, degraded},
-		"suspended":       {func(v *view) { withoutSecret(v); v.Observation.Schedule.Suspended = true }, "Suspended", suspended, suspended},
-		"no cluster":      {func(v *view) { v.Observation.Cluster.Found = false }, "ClusterNotFound", progressing, degraded},
-		"cluster forms":   {func(v *view) { v.Observation.Cluster.Formed = false }, "ClusterNotReady", progressing, progressing},
-		"hibernated":      {func(v *view) { v.Observation.Cluster.Hibernated = true }, "ClusterNotReady", suspended, suspended},
-		"restore":         {func(v *view) { v.Observation.Cluster = scheduleplan.Cluster{Found: true, Restored: true} }, "ClusterNotReady", suspended, suspended},
+		"invalid spec":    {func(v *view) { v.Schedule.Observation.SpecError = message.New("spec.timeZone") }, "BadSchedule", degraded, degraded},
+		"suspended":       {func(v *view) { withoutSecret(v); v.Schedule.Observation.Timing.Suspended = true }, "Suspended", suspended, suspended},
+		"no cluster":      {func(v *view) { v.Schedule.Observation.Cluster.Found = false }, "ClusterNotFound", progressing, degraded},
+		"cluster forms":   {func(v *view) { v.Schedule.Observation.Cluster.Formed = false }, "ClusterNotReady", progressing, progressing},
+		"hibernated":      {func(v *view) { v.Schedule.Observation.Cluster.Hibernated = true }, "ClusterNotReady", suspended, suspended},
+		"restore":         {func(v *view) { v.Schedule.Observation.Cluster = summary.Cluster{Found: true, Restored: true} }, "ClusterNotReady", suspended, suspended},
 	} {
-		v := view{Observation: scheduleplan.Observation{
-			Cluster: scheduleplan.Cluster{Found: true, Formed: true}, Created: firstObserved.Time, Schedule: timetable.Spec{Schedule: "nightly", Slots: slots},
-		}}
+		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Name: "nightly", Generation: 1}}
+		sc := &scope.Scope{Schedule: s}
+		v := view{Scope: sc, Archive: &archive.Part{}, Schedule: &schedule.Part{Scope: sc}, Check: &storecheck.Part{}, Drill: &drill.Part{Scope: sc}}
+		o := &v.Schedule.Observation
+		o.Cluster, o.Created, o.Timing = summary.Cluster{Found: true, Formed: true}, firstObserved.Time, timetable.Spec{Schedule: s.Name, Slots: slots}
 		c.change(&v)
-		o := v.Observation
-		v.Decision = scheduleplan.Next(o, firstObserved.Time)
-		v.Health = scheduleplan.HealthOf(o.Backups, []scheduleplan.Source{{Name: "nightly", Slots: slots, EffectiveSince: o.Created}}, o.Cluster, firstObserved.Time)
-		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Generation: 1}}
-		s.Status = backups.ForSchedule(s, v, firstObserved)
+		s.Spec.Schedule, s.CreationTimestamp, o.ClusterBackups = "0 3 * * *", metav1.NewTime(o.Created), o.Backups
+		o.StartedSlots = []time.Time{firstObserved.Time}
+		v.Decide(firstObserved.Time)
+		s.Status = v.Status("", firstObserved)
 		status.WantHealth(t, name, s, c.first)
 		if got := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionScheduled).Reason; got != c.column {
 			t.Errorf("%s: kubectl shows %s, want %s", name, got, c.column)
 		}
-		s.Status = backups.ForSchedule(s, v, afterGracePeriod)
+		s.Status = v.Status("", afterGracePeriod)
 		status.WantHealth(t, name+", later", s, c.later)
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/health"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -64,7 +64,7 @@ func TestClusterHealthInTools(t *testing.T) {
 		want    toolHealth
 	}{
 		"ready":                 {unchanged, decision.OutcomeSteady, "Ready", healthy},
-		"failed backup":         {func(v *View) { v.Backups.State = scheduleplan.HealthFailed }, decision.OutcomeSteady, "Ready", healthy},
+		"failed backup":         {func(v *View) { v.Backups.State = health.Failed }, decision.OutcomeSteady, "Ready", healthy},
 		"forming":               {func(v *View) { v.Observation = state.Observation{} }, decision.OutcomeWait, reason.Forming, progressing},
 		"awaiting approval":     {outdated, decision.OutcomeBlocked, reason.AwaitingApproval, toolHealth{"Suspended", kstatus.FailedStatus}},
 		"hibernating":           {hibernated, decision.OutcomeWait, reason.Hibernating, progressing},

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/message"
-	"github.com/quorate/quorate/internal/operator/backups/scheduleplan"
+	"github.com/quorate/quorate/internal/operator/backups/health"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -26,7 +26,7 @@ type View struct {
 	Observation     state.Observation
 	Decision        decision.Decision
 	// Backups is the health of the cluster's backups.
-	Backups scheduleplan.Health
+	Backups health.Health
 	// OldNamesProblem is the message of the condition OldNamesBroken, or empty.
 	OldNamesProblem message.Message
 	// Failure is the error of the decision's action. It is zero if the action did not fail.

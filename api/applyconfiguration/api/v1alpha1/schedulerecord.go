@@ -14,6 +14,10 @@ type ScheduleRecordApplyConfiguration struct {
 	// Hash of the inputs of the last check, such as the store and the timeline. If one of them changes,
 	// the store is checked again at once.
 	LastStoreCheckScope *string `json:"lastStoreCheckScope,omitempty"`
+	// UID of the Job of that check.
+	LastStoreCheckJobUID *string `json:"lastStoreCheckJobUID,omitempty"`
+	// Whether that check has failed. It is then repeated sooner.
+	LastStoreCheckFailed *bool `json:"lastStoreCheckFailed,omitempty"`
 	// The inputs of the last backup. If the store or the timeline changes, the schedule makes a
 	// backup at once. After a failed backup, so does a change of the Secrets.
 	LastBackupInputs *InputHashesApplyConfiguration `json:"lastBackupInputs,omitempty"`
@@ -40,6 +44,22 @@ func ScheduleRecord() *ScheduleRecordApplyConfiguration {
 // If called multiple times, the LastStoreCheckScope field is set to the value of the last call.
 func (b *ScheduleRecordApplyConfiguration) WithLastStoreCheckScope(value string) *ScheduleRecordApplyConfiguration {
 	b.LastStoreCheckScope = &value
+	return b
+}
+
+// WithLastStoreCheckJobUID sets the LastStoreCheckJobUID field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LastStoreCheckJobUID field is set to the value of the last call.
+func (b *ScheduleRecordApplyConfiguration) WithLastStoreCheckJobUID(value string) *ScheduleRecordApplyConfiguration {
+	b.LastStoreCheckJobUID = &value
+	return b
+}
+
+// WithLastStoreCheckFailed sets the LastStoreCheckFailed field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LastStoreCheckFailed field is set to the value of the last call.
+func (b *ScheduleRecordApplyConfiguration) WithLastStoreCheckFailed(value bool) *ScheduleRecordApplyConfiguration {
+	b.LastStoreCheckFailed = &value
 	return b
 }
 

@@ -61,3 +61,9 @@ func parseSlotSuffix(name string) (time.Time, bool) {
 	slot, err := time.ParseInLocation(slotLayout, name[len(name)-len(slotLayout):], time.UTC)
 	return slot, err == nil
 }
+
+// MaxStartDelay is how long after the time in its name, apart from jitter, a scheduled backup may start.
+const MaxStartDelay = time.Hour
+
+// MaxNameLead is how far in the future the time in the name of a scheduled backup may be, if earlier names are taken.
+const MaxNameLead = 5 * time.Minute

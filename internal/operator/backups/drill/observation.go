@@ -1,0 +1,96 @@
+package drill
+
+import (
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/lib/message"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
+)
+
+// Observation is the observed state of a schedule's drills.
+type Observation struct {
+	// Enabled is true if spec.drill is set.
+	Enabled bool
+	// SpecError describes why spec.drill is invalid. If it is set, Drill may have no Slots.
+	SpecError message.Message
+	Drill     timetable.Spec
+	// Timeout is how long a drill may take.
+	Timeout time.Duration
+	// Created is the creation time of the schedule. EffectiveSince is when the current drill schedule took effect.
+	// StartedSlots lists the slots for which a drill was started.
+	Created, EffectiveSince time.Time
+	StartedSlots            []time.Time
+	// Backups lists the backups that a drill may restore.
+	Backups []timetable.Backup
+	// StoreName names their EtcdBackupStore.
+	StoreName string
+	Cluster   Cluster
+	// TempCluster is the existing temporary cluster, or nil.
+	TempCluster *TempCluster
+	// ActiveRun is the drill that the status records as started but not finished, or nil.
+	ActiveRun *Run
+	// LastFinished is the name of the drill that the status last recorded as finished.
+	LastFinished string
+	// LastFailed is true if that drill has failed, timed out or found other data.
+	LastFailed bool
+	// Bootstrap identifies the settings that a new drill would take from the cluster's spec.bootstrap, and LastBootstrap those of the
+	// last drill. Each is empty if there are none.
+	Bootstrap, LastBootstrap string
+	// OtherClusters names the EtcdClusters that may have the name of a drill, but do not belong to this schedule.
+	OtherClusters []string
+	// CreateError is empty unless the API server just rejected the temporary cluster.
+	CreateError message.Message
+}
+
+// Cluster is the observed state of the cluster that is backed up.
+type Cluster struct {
+	Name string
+	// Found is true if the EtcdCluster exists and is not being deleted.
+	Found bool
+	// NotReady is true if some members do not serve. They may need the resources that a drill would use.
+	NotReady bool
+}
+
+// Run identifies a drill that has started.
+type Run struct {
+	// Name is the temporary cluster, and Backup is the EtcdBackup that it restores.
+	Name, Backup string
+	Started      time.Time
+	// Bootstrap is Observation.Bootstrap when the drill started.
+	Bootstrap string
+}
+
+// TempCluster is the observed state of a drill's temporary cluster.
+type TempCluster struct {
+	Run
+	// Deleting is true if the cluster is being deleted.
+	Deleting bool
+	// FailureMessage explains why the restore cannot succeed. It is empty while success is possible.
+	FailureMessage message.Message
+	// ServingSince is when the cluster started serving, or zero if it does not serve.
+	ServingSince time.Time
+	// WaitMessage explains in full sentences why the restore or the comparison has not finished.
+	WaitMessage string
+	// Comparison is nil until the members have been queried for their hashes.
+	Comparison *Comparison
+}
+
+// AfterAction returns the observation as it will be after the decision's action has been performed.
+func (o Observation) AfterAction(d Decision, now time.Time) Observation {
+	switch d.Action {
+	case Begin:
+		run := Run{Name: d.Name, Backup: d.Backup, Started: now.Truncate(time.Second), Bootstrap: o.Bootstrap}
+		o.TempCluster, o.ActiveRun = &TempCluster{Run: run}, &run
+		o.StartedSlots = append(slices.Clone(o.StartedSlots), d.Slot)
+	case Record:
+		o.ActiveRun, o.LastFinished = nil, d.Name
+		o.LastFailed, o.LastBootstrap = d.Outcome.Result.IsFailure(), d.Outcome.Bootstrap
+	case Remove:
+		cluster := *o.TempCluster
+		cluster.Deleting = true
+		o.TempCluster = &cluster
+	case None:
+	}
+	return o
+}

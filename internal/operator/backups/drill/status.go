@@ -1,0 +1,81 @@
+package drill
+
+import (
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/message"
+	"github.com/quorate/quorate/internal/operator/backups/scope"
+)
+
+// maxDrillMessageLength is the API server's limit for status.lastDrill.message.
+const maxDrillMessageLength = 2048
+
+// WriteStatus sets the fields about the last, the running and the next drill, and the condition DrillSucceeded.
+func (p *Part) WriteStatus(out *scope.Status) {
+	o := p.Observation
+	out.NextDrillTime, out.Record.ObservedDrillSchedule, out.Drill = scope.TimeOrNil(p.Decision.NextRun), nil, nil
+	if o.Enabled {
+		out.Record.ObservedDrillSchedule = scope.RecordTiming(p.timing)
+	}
+
+	switch {
+	case o.TempCluster != nil && o.TempCluster.Name != o.LastFinished:
+		out.Drill = newDrillRun(o.TempCluster.Run)
+	case o.ActiveRun != nil && o.Enabled:
+		out.Drill = newDrillRun(*o.ActiveRun)
+	}
+
+	if outcome := p.Ended; outcome != nil {
+		out.Record.LastDrillBootstrap = outcome.Bootstrap
+		out.LastDrill = &v1alpha1.BackupDrillEnd{
+			BackupDrillRun: *newDrillRun(outcome.Run), CompletionTime: out.Now, VerifiedSegments: outcome.VerifiedSegments,
+			Result: v1alpha1.DrillResult(outcome.Result), Message: bounds.Truncate(outcome.Message.Explanation(), maxDrillMessageLength),
+			Duration: scope.DurationOrNil(outcome.Duration.Round(time.Second)),
+		}
+	}
+	out.SetCondition(v1alpha1.ConditionDrillSucceeded, p.Condition())
+}
+
+func newDrillRun(b Run) *v1alpha1.BackupDrillRun {
+	return &v1alpha1.BackupDrillRun{Name: b.Name, Backup: b.Backup, StartTime: metav1.NewTime(b.Started)}
+}
+
+// Condition reports the result of the last drill or, before the first drill, the current decision. It is zero without spec.drill.
+func (p *Part) Condition() scope.Condition {
+	s := p.Scope.Schedule
+	switch last := s.Status.LastDrill; {
+	case !p.Observation.Enabled:
+		return scope.Condition{}
+	case p.Ended != nil:
+		return describeResult(p.Ended.Result, p.Ended.Message)
+	case last == nil:
+		return scope.Condition{Status: metav1.ConditionUnknown, Reason: p.Decision.Reason, Message: p.Decision.Message}
+	default: // Only the condition stores the advice for a result, so it keeps its message until the next one.
+		m := scope.PublishedCondition(s, v1alpha1.ConditionDrillSucceeded).Message
+		if m.IsEmpty() {
+			m = message.New(last.Message)
+		}
+		return describeResult(Result(last.Result), m)
+	}
+}
+
+func describeResult(r Result, m message.Message) scope.Condition {
+	c := scope.Condition{Status: metav1.ConditionFalse, Reason: reason.DrillFailed, Message: m}
+	switch r {
+	case Equal:
+		c.Status, c.Reason = metav1.ConditionTrue, reason.DrillEqual
+	case NotComparable:
+		c.Status, c.Reason = metav1.ConditionUnknown, reason.DrillNotComparable
+	case Different:
+		c.Reason = reason.DrillDifferent
+	case TimedOut:
+		c.Reason = reason.DrillTimedOut
+	case Failed:
+	}
+	return c
+}

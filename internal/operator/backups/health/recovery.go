@@ -1,0 +1,85 @@
+package health
+
+import (
+	"fmt"
+
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
+	"github.com/quorate/quorate/internal/operator/backups/summary"
+)
+
+// Recovery is what is known about the disaster recovery of a cluster whose bootstrap continues from a store.
+type Recovery struct {
+	// Store is the name of the EtcdBackupStore that the bootstrap reads.
+	Store                string
+	StoreFound, ReadOnly bool
+	// NamesOneBackup is true if the bootstrap always selects the same backup or file. NamesOtherData is true if it sets any
+	// field that points away from the cluster's own newest backup.
+	NamesOneBackup, NamesOtherData bool
+	// Scheduled is true if an active schedule of the cluster writes to the store.
+	Scheduled bool
+	// OwnStore names a store that an active schedule of the cluster writes to, and SuspendedSchedule a schedule that would write to
+	// Store. Each may be empty.
+	OwnStore, SuspendedSchedule string
+	// HasBackup is true if the store has a verified backup of the cluster's timeline.
+	HasBackup bool
+	// Checked is true if a Job has selected a backup with the current settings. Problem is its objection, or empty.
+	Checked bool
+	Problem string
+}
+
+// WithRecovery returns the health of a cluster that is expected to come back from its manifest alone.
+func (h Health) WithRecovery(r Recovery, cluster summary.Cluster) Health {
+	var cause message.Message
+	useOwnStore := r.adviseOwnStore()
+	switch {
+	case !cluster.Formed, r.NamesOneBackup && h.LastVerifiedName == "":
+		return h
+	case r.NamesOneBackup:
+		cause = message.New("It always selects the same storedName or file", useOwnStore)
+	case !r.StoreFound:
+		cause = message.Newf("It reads EtcdBackupStore %q, which does not exist", r.Store).Advise(useOwnStore, advice.CreateStore.With("store", r.Store))
+	case r.ReadOnly:
+		cause = message.Newf("It reads EtcdBackupStore %q, which is read-only", r.Store).Advise(useOwnStore, advice.ApplyBackupSchedule.If(r.OwnStore == ""))
+	case !r.Scheduled:
+		cause = message.Newf("It reads EtcdBackupStore %q, and no active EtcdBackupSchedule of this cluster writes there", r.Store).Advise(useOwnStore,
+			advice.ResumeSchedule.With("schedule", r.SuspendedSchedule).If(r.SuspendedSchedule != ""),
+			advice.ApplyBackupSchedule.If(r.OwnStore+r.SuspendedSchedule == ""))
+	case r.Problem != "" && r.NamesOtherData: // The check's own text is for a new cluster, and may offer to exclude the running one.
+		cause = message.New("It still has at, revision, clusterName or clusterNamespace, which select other data", useOwnStore)
+	case r.Problem != "" && h.State != Descendant: // That message already has the cause and the advice.
+		cause = message.New("The check reports: "+message.Clause(r.Problem), advice.ListStoredBackups.With("store", r.Store))
+	case h.State != Recent:
+		return h
+	case !r.HasBackup:
+		cause = message.Newf("It reads EtcdBackupStore %q, which has no backup of this cluster yet", r.Store).Advise(advice.MakeNewBackup.With("store", r.Store))
+	case !r.Checked:
+		return h.withProblem(CheckingRecovery, message.New("It is not checked yet whether spec.bootstrap would restore the newest backup"))
+	default:
+		h.Message = h.Message.Note(fmt.Sprintf("spec.bootstrap would restore the newest backup in EtcdBackupStore %q", r.Store))
+		return h
+	}
+	return h.withProblem(RecoveryBroken, message.New("After a disaster, spec.bootstrap would not restore the newest backup").
+		Join(cause).Advise(advice.DeclareCopy.If(r.NamesOtherData || r.ReadOnly)))
+}
+
+// adviseOwnStore returns how to point the bootstrap to the backups that the cluster makes, or no advice.
+func (r Recovery) adviseOwnStore() advice.Advice {
+	if r.NamesOtherData {
+		return advice.RecoverNewestBackup.With("store", r.OwnStore)
+	}
+	return advice.RecoverFromScheduledStore.With("store", r.OwnStore).If(r.OwnStore != "" && r.OwnStore != r.Store)
+}
+
+// WithoutRecovery returns the health of a cluster whose bootstrap is a copy's, is a move, or names an EtcdBackup or a PVC. That is no
+// fault, but the message must not suggest a way back. a is the advice for a cluster that is no copy.
+func (h Health) WithoutRecovery(isCopy bool, a advice.Advice) Health {
+	switch {
+	case h.State != Recent:
+	case isCopy:
+		h.Message = h.Message.Note("This cluster is a copy: after a disaster, spec.bootstrap would not restore its own backups")
+	default:
+		h.Message = h.Message.Note("After a disaster, spec.bootstrap would not restore the newest backup").Advise(a)
+	}
+	return h
+}

@@ -1,0 +1,195 @@
+package schedule
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/backup/retention"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
+	"github.com/quorate/quorate/internal/operator/backups/summary"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
+)
+
+// Next returns the next action and the status of an EtcdBackupSchedule. It is a pure function. A due backup is created
+// before expired ones are deleted.
+func Next(o Observation, now time.Time) Decision {
+	if o.Pause() != summary.NotPaused {
+		return o.reportPause()
+	}
+
+	d := o.createIfDue(now)
+	if d.Action == Make && !o.CreateError.IsEmpty() { // Retention continues, because it may free the exhausted quota.
+		d = reportNotScheduled(reason.BackupRefused, o.CreateError.Note("Quorate tries again"))
+		d.RequeueAfter = time.Minute
+	}
+	if p := o.TemplateProblem; p != nil { // A due backup is still created. It starts as soon as the problem is fixed.
+		d.Scheduled, d.Warn, d.Reason, d.Message = false, true, p.Reason, p.Message.Note("Backups are made once that is fixed")
+	}
+
+	if d.Action == None {
+		o.dropOutdated(&d)
+	}
+	if o.Cluster.IsUnchecked { // An old backup may turn out to be the only one with the newest data.
+		d.Message = d.Message.Note("Retention waits until the cluster's data is compared with its store")
+	} else if d.Action == None {
+		o.pruneExpired(&d, now)
+	}
+	return d
+}
+
+// reportPause explains why no backup is made.
+func (o Observation) reportPause() Decision {
+	switch cluster := o.Cluster.Name; o.Pause() {
+	case summary.InvalidSpec:
+		return reportNotScheduled(reason.BadSchedule, o.SpecError.Note("No backup is made until that is fixed"))
+	case summary.Suspended:
+		return Decision{Reason: reason.Suspended,
+			Message: message.New("spec.suspend is true, so no backup is made or deleted", advice.ResumeSchedule.With("schedule", o.Timing.Schedule))}
+	case summary.NoCluster:
+		return reportNotScheduled(reason.ClusterNotFound,
+			message.Newf("There is no EtcdCluster %q in this namespace, so no backup is made or deleted", cluster).
+				Advise(advice.ApplyWithRightName.With("kind", "EtcdBackupSchedule", "field", "spec.clusterName"), advice.CreateSourceCluster))
+	case summary.ClusterUnformed:
+		return reportNotScheduled(reason.ClusterNotReady, message.Newf("EtcdCluster %q is not formed yet. Backups are made once it is", cluster))
+	case summary.DataInDoubt:
+		return reportNotScheduled(reason.DataCheckFailed, message.Newf("EtcdCluster %q may not have its newest data, so no backup is made or deleted. "+
+			"The schedule resumes once that is resolved", cluster).Advise(advice.ShowStatus))
+	case summary.ClusterFenced:
+		return reportNotScheduled(reason.ClusterNotReady,
+			message.Newf("A move has stopped the writes of EtcdCluster %q. Backups are made once it accepts writes", cluster))
+	case summary.Hibernated:
+		if p := o.TemplateProblem; p != nil { // A disaster would need the store and its keys.
+			return reportNotScheduled(p.Reason, p.Message.Note("Until that is fixed, the backups may be unusable"))
+		}
+		return reportNotScheduled(reason.ClusterNotReady,
+			message.Newf("EtcdCluster %q is hibernated. Backups are made once it wakes", cluster).Advise(advice.Wake))
+	case summary.NoStore:
+		return reportNotScheduled(o.StoreProblem.Reason, o.StoreProblem.Message.Note("Backups are made once that is fixed"))
+	default:
+		return Decision{}
+	}
+}
+
+// createIfDue decides to create a backup if a slot is due, or if earlier backups no longer cover the cluster.
+func (o Observation) createIfDue(now time.Time) Decision {
+	state := timetable.State{Created: o.Created, EffectiveSince: o.EffectiveSince, StartedSlots: o.StartedSlots, Running: o.RunningBackups()}
+	s := timetable.Next(o.Timing, state, now)
+	d := Decision{
+		Scheduled: true, Reason: s.Reason, Message: message.New(s.Message), NextRun: s.NextRun, RequeueAfter: s.RequeueAfter,
+		Warn: s.Reason == reason.Missed,
+	}
+	// The jitter is subtracted so that no slot counts as started before it is due.
+	current := now.Add(-timetable.Offset(o.Timing.UID, o.Timing.Jitter)).Truncate(time.Minute)
+	var slots []time.Time
+	switch {
+	case o.Archive.Delay:
+		return d
+	case s.Outcome == timetable.Run:
+		d.ActionReason, d.ActionMessage = d.Reason, d.Message
+		if current.Sub(s.Slot) <= timetable.MaxStartDelay/2 { // The name of a late run states the current time.
+			slots = append(slots, s.Slot)
+		}
+	case o.isUncovered() && len(state.Running) == 0:
+		d.ActionReason, d.ActionMessage = reason.StoreOrTimelineChanged,
+			message.New("A backup is made at once, because the cluster has a new timeline or its store has changed")
+	case o.Archive.BaseDue && len(state.Running) == 0:
+		d.ActionReason, d.ActionMessage = reason.ArchiveBase, message.New("A backup is made at once, because the archive needs a base")
+	default:
+		return d
+	}
+	for lead := time.Duration(0); lead <= timetable.MaxNameLead; lead += time.Minute {
+		slots = append(slots, current.Add(lead))
+	}
+	for _, slot := range slots {
+		if !slices.ContainsFunc(o.StartedSlots, slot.Equal) && !slices.ContainsFunc(o.TakenSlots, slot.Equal) {
+			d.Action, d.Backup, d.Slot = Make, timetable.Name(o.Timing.Schedule, slot), slot
+			return d
+		}
+	}
+	d.Warn, d.RequeueAfter, d.ActionReason, d.ActionMessage = true, time.Minute, "", message.Message{}
+	d.Message = message.New("A backup is due, but other EtcdBackups have its name and those of the next minutes. It is made once a name is free")
+	return d
+}
+
+// dropOutdated deletes a backup that waits for an object that the template no longer names. Its store is immutable, so
+// it would block all later backups. It is removed from the status first, so that its slot is due again.
+func (o Observation) dropOutdated(d *Decision) {
+	for _, b := range summary.ExcludeDeleting(o.Backups) {
+		switch {
+		case !b.Outdated:
+		case b.Name == o.LastBackup:
+			d.RequeueAfter = time.Second
+		case b.State == retention.Failed:
+			d.Action, d.Backup, d.ActionReason = Delete, b.Name, reason.Retention
+			d.ActionMessage = message.Newf("EtcdBackup %q is deleted: it could not begin near the time in its name. It has no data.", b.Name)
+		default:
+			d.Action, d.Backup, d.ActionReason = Delete, b.Name, reason.TemplateChanged
+			d.ActionMessage = message.Newf("EtcdBackup %q is deleted: it could not begin, and spec.template or the store has changed since. It has no data.", b.Name)
+		}
+	}
+}
+
+// pruneExpired deletes the oldest backup that no rule keeps. Backups are deleted one at a time, because each deletion
+// runs a Job. A stuck deletion delays the next one only for summary.DeletionGracePeriod.
+func (o Observation) pruneExpired(d *Decision, now time.Time) {
+	var stuck []summary.Backup
+	for _, b := range o.Backups {
+		if b.IsDeletionActive(now) {
+			d.RequeueAfter = min(d.RequeueAfter, max(b.DeletingSince.Add(summary.DeletionGracePeriod).Sub(now), time.Second))
+			return
+		}
+		if !b.DeletingSince.IsZero() {
+			stuck = append(stuck, b)
+		}
+	}
+	if len(stuck) > 0 {
+		first := slices.MinFunc(stuck, func(a, b summary.Backup) int { return strings.Compare(a.Name, b.Name) })
+		d.Warn = true
+		d.Message = d.Message.Note(fmt.Sprintf("EtcdBackup %q is being deleted since %s, but its data is still there. See its condition DataDeleted",
+			first.Name, summary.FormatTime(first.DeletingSince)))
+	}
+	if len(stuck) > 1 {
+		d.Message = d.Message.Note(fmt.Sprintf("%d deletions are stuck in all", len(stuck)))
+	}
+	backups := o.excludeExempt(d)
+	candidates := make([]retention.Backup, 0, len(backups))
+	retainData := map[string]bool{}
+	for _, b := range backups {
+		candidates = append(candidates, b.Backup)
+		retainData[b.Name] = b.RetainData
+	}
+	if o.Archive.KeepBases {
+		o.Policy.ArchiveFor = math.MaxInt64
+	}
+	for _, v := range retention.Evaluate(candidates, o.Policy, now) {
+		if !v.Delete || slices.Contains(o.BackupsInUse, v.Backup.Name) {
+			continue
+		}
+		d.Action, d.Backup, d.ActionReason = Delete, v.Backup.Name, reason.Retention
+		d.ActionMessage = message.Newf("EtcdBackup %q is deleted: %s.", v.Backup.Name, v.Reason)
+		if retainData[v.Backup.Name] {
+			d.ActionMessage = d.ActionMessage.Note("Its whenExpired is Retain: the data stays in the store")
+		}
+	}
+}
+
+// excludeExempt returns the backups to which retention applies, and mentions the exempt ones in the message.
+func (o Observation) excludeExempt(d *Decision) []summary.Backup {
+	backups := summary.ExcludeDeleting(o.Backups)
+	total, canAdopt := len(backups), slices.ContainsFunc(backups, func(b summary.Backup) bool { return b.IsExempt() && !b.OtherLineage })
+	backups = slices.DeleteFunc(backups, summary.Backup.IsExempt)
+	if n := total - len(backups); n > 0 {
+		d.Message = d.Message.Note(fmt.Sprintf("Retention skips backups that are inherited or of another cluster (%d)", n)).
+			Advise(advice.AdoptBackups.Proven().If(canAdopt))
+	}
+	return backups
+}
+
+func reportNotScheduled(why reason.Reason, m message.Message) Decision {
+	return Decision{Reason: why, Message: m, Warn: true}
+}

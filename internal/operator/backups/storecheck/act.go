@@ -1,0 +1,107 @@
+package storecheck
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/storeref"
+	"github.com/quorate/quorate/internal/lib/message"
+	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/backups/scope"
+	"github.com/quorate/quorate/internal/operator/backups/timetable"
+	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/internal/operator/status"
+)
+
+// maxExpectedBackups limits how many backups one Job checks, so that the indexes of the missing ones fit into its
+// termination message.
+const maxExpectedBackups = 200
+
+// HasAction reports whether a Job is to be started, or its result to be recorded.
+func (p *Part) HasAction() bool { return p.Decision.Action != None }
+
+// Act starts a check, marks a backup, or lets WriteStatus record the result.
+func (p *Part) Act(ctx context.Context, a *act.Actor) (_ *scope.Event, err error) {
+	d := p.Decision
+	event := &scope.Event{
+		Action: string(d.Action), Reason: d.Reason, Message: d.Message, Warn: d.Reason == reason.MissingInStore || d.Reason == reason.StoreCheckFailed,
+	}
+	switch d.Action {
+	case None:
+		return nil, nil
+	case Start:
+		err = p.startJob(ctx, a)
+	case Mark:
+		event.Related, err = p.Scope.BackupReference(d.Backup), setAvailability(ctx, a, p.Scope.Backups[d.Backup], d)
+	case Record:
+		p.WasRecorded, p.Observation = true, p.Observation.AfterAction(d)
+	}
+	return event, err
+}
+
+// Reject records that the API server has rejected the Job.
+func (p *Part) Reject(cause message.Message) { p.Observation.CreateError = cause }
+
+// startJob creates the Job. If the previous one still exists, it deletes that and returns act.ErrNotYet.
+func (p *Part) startJob(ctx context.Context, a *act.Actor) error {
+	if old := p.job; old != nil {
+		if err := a.DeleteJob(ctx, old); err != nil {
+			return err
+		}
+		return act.NotYetf("the previous Job %q is deleted first", old.Name)
+	}
+
+	sc := p.Scope
+	request := resource.StoreCheckRequest{
+		NamePrefix: timetable.NamePrefix(sc.Schedule.Name), ExpectedBackups: expectedBackupNames(sc),
+		Cluster: sc.Cluster, Scope: p.Inputs, RecoveryScope: p.recoveryInputs, ExpireArchive: p.expireArchive,
+	}
+	in := a.JobInputs(sc.Cluster, slices.Collect(maps.Values(sc.Backups))...)
+	in.Store = sc.Store.Spec
+	if err := a.CreateJob(ctx, resource.StoreCheckJob(sc.Schedule, request, in)); err != nil {
+		return &scope.CreateError{Object: "the Job that checks the store", Err: err}
+	}
+	return nil
+}
+
+// expectedBackupNames returns the names, within the store, of the newest backups that should exist there.
+func expectedBackupNames(s *scope.Scope) []backupformat.Name {
+	var backups []*v1alpha1.EtcdBackup
+	for _, b := range s.Backups {
+		complete := meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
+		if complete && b.DeletionTimestamp == nil && b.Status.StoreURL == storeref.URL(s.Store) {
+			backups = append(backups, b)
+		}
+	}
+	slices.SortFunc(backups, func(a, b *v1alpha1.EtcdBackup) int {
+		return cmp.Or(b.CreationTimestamp.Compare(a.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
+	})
+	var names []backupformat.Name
+	for _, b := range backups[:min(len(backups), maxExpectedBackups)] {
+		names = append(names, resource.BackupName(b))
+	}
+	return names
+}
+
+// setAvailability records in a backup's condition Available whether it exists in the store. It uses optimistic locking.
+func setAvailability(ctx context.Context, a *act.Actor, b *v1alpha1.EtcdBackup, d Decision) error {
+	marked := b.DeepCopy()
+	meta.SetStatusCondition(&marked.Status.Conditions, metav1.Condition{
+		Type: v1alpha1.ConditionAvailable, Status: status.ConditionStatus(d.Reason == reason.InStore), Reason: string(d.Reason),
+		Message: scope.NewBackupPrinter(b).Print(d.Message), ObservedGeneration: b.Generation,
+	})
+	if err := a.PatchStatus(ctx, b, marked); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("mark EtcdBackup %q: %w", b.Name, err)
+	}
+	return nil
+}
