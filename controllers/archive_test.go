@@ -181,7 +181,7 @@ func TestArchiveExpiry(t *testing.T) {
 		s.settleSchedule()
 		job := getAs[batchv1.Job](t, s.storeCheckJobKey())
 		check := backuppod.RequestOf(job).Check
-		if (check.ExpireArchiveOf == string(s.schedule.UID)) != want || (check.KeepArchiveFor == 168*time.Hour) != want {
+		if (check.ExpireArchiveOf == string(s.schedule.UID)) != want || (check.KeepArchiveFor == 8*24*time.Hour) != want {
 			t.Errorf("the check is %+v; want expiry: %v", check, want)
 		}
 		remove(t, job, client.PropagationPolicy(metav1.DeletePropagationBackground))

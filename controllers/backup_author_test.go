@@ -29,6 +29,7 @@ func TestScheduleIgnoresForgedBackups(t *testing.T) {
 	}
 	s.settleSchedule()
 	s.wantBackups(names...)
+	s.wantMarked()
 	next := timetable.Name("often", s.advanceToNextRun().Add(time.Minute))
 	s.settleSchedule()
 	s.wantBackups(names[0], names[1], next, names[2])

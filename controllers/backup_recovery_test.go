@@ -318,11 +318,12 @@ func TestRetentionKeepsRecoveryBackup(t *testing.T) {
 	s.now = s.now.Add(time.Minute)
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.StoreName = moved })
 	s.finishBackup(s.settleSchedule().Status.LastBackup, true)
+	s.deleteExpiredNow()
 	isExpired := func() bool {
 		s.settleSchedule()
 		b := &v1alpha1.EtcdBackup{}
 		err := s.controller.Client.Get(t.Context(), client.ObjectKey{Namespace: s.cluster.Namespace, Name: old}, b)
-		return apierrors.IsNotFound(err) || b.Annotations[v1alpha1.AnnotationDeleteData] != ""
+		return apierrors.IsNotFound(err)
 	}
 	if isExpired() {
 		t.Fatal("retention deletes the only backup that a recovery would find")

@@ -48,7 +48,7 @@ func TestArchiveByDefault(t *testing.T) {
 	s.wantArchiverAccess(true)
 	s.startArchive()
 
-	if policy := s.plan().Schedule.Observation.Policy; policy.ArchiveFor != 7*24*time.Hour {
+	if policy := s.plan().Prune.Observation.Policy; policy.ArchiveFor != 7*24*time.Hour {
 		t.Errorf("retention does not keep the bases of the archive: %+v", policy)
 	}
 

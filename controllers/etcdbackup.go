@@ -1,9 +1,11 @@
 package controllers
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -14,7 +16,11 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/log"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -49,7 +55,8 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	actionErr := r.performAction(ctx, backup, observed, decision)
+	exemption, exemptionErr := r.reconcileExemption(ctx, backup, observed)
+	actionErr := cmp.Or(exemptionErr, r.performAction(ctx, backup, observed, decision))
 	switch rejection := explainJobRejection(observed.Observation, decision.Action, actionErr); {
 	case apierrors.IsConflict(actionErr), errors.Is(actionErr, act.ErrNotYet):
 		return ctrl.Result{RequeueAfter: transientRetryDelay}, nil
@@ -63,10 +70,31 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 	case decision.Action == backupplan.Remove:
 		return ctrl.Result{}, nil // If the object still exists, a watch event triggers the next reconcile.
 	}
-	if err := r.updateStatus(ctx, backup, observed, decision); err != nil {
+	if err := r.updateStatus(ctx, backup, observed, decision, exemption); err != nil {
 		return ctrl.Result{}, err
 	}
+	if exemption.Reason == reason.ExemptionPending {
+		return ctrl.Result{RequeueAfter: steadyPollInterval}, nil
+	}
 	return ctrl.Result{RequeueAfter: r.requeueAfter(decision)}, nil
+}
+
+// reconcileExemption brings the store in line with the backup's label, and returns the status to report.
+func (r *EtcdBackupReconciler) reconcileExemption(ctx context.Context, b *v1alpha1.EtcdBackup, s *backups.BackupResult) (backupplan.ExemptionDecision, error) {
+	d := backupplan.NextExemption(s.Exemption)
+	if !d.CreateJob && !d.DeleteJob {
+		return d, nil
+	}
+	if err := r.confirmResponsibility(ctx, s.Cluster, b, &b.Status.Operator); err != nil {
+		return d, err
+	}
+
+	err := r.backupActor().ChangeExemption(ctx, b, s, d)
+	if d.CreateJob && isRejectedCreation(err) {
+		s.Exemption.Problem = describeRejection("the Job", err)
+		return backupplan.NextExemption(s.Exemption), nil
+	}
+	return d, err
 }
 
 // explainJobRejection returns the status to report if the API server rejected the action's Job, and otherwise the zero value.
@@ -74,7 +102,7 @@ func explainJobRejection(o backupplan.Observation, action backupplan.Action, err
 	switch {
 	case action == backupplan.Start && (apierrors.IsInvalid(err) || apierrors.IsForbidden(err)):
 		return o.SaveJobRejected(describeRejection("the Job", err), apierrors.IsInvalid(err))
-	case action == backupplan.Find && isRejection(err):
+	case (action == backupplan.Find || action == backupplan.Confirm) && isRejection(err):
 		return backupplan.FindJobRejected(describeRejection("the Job that looks for the backup", err))
 	case action == backupplan.Erase && isRejection(err):
 		return o.DeletionBlocked(describeRejection("the Job", err))
@@ -90,7 +118,7 @@ func (r *EtcdBackupReconciler) performAction(ctx context.Context, b *v1alpha1.Et
 	if err := r.confirmResponsibility(ctx, s.Cluster, b, &b.Status.Operator); err != nil {
 		return err
 	}
-	objects := &backups.BackupScope{Backup: b, Cluster: s.Cluster, SaveJob: s.SaveJob, Store: s.Store}
+	objects := &backups.BackupScope{Backup: b, Cluster: s.Cluster, SaveJob: s.SaveJob, Store: s.Store, ConfirmJob: s.ConfirmJob, Claims: s.Claims}
 	if d.Action == backupplan.Start {
 		objects.MemberImage = r.Observer.Renderer.VerifyingImage(b, s.Cluster)
 	}
@@ -106,12 +134,14 @@ func (r *EtcdBackupReconciler) performAction(ctx context.Context, b *v1alpha1.Et
 
 // updateStatus applies the status if it has changed, and emits an Event when the backup completes or fails.
 // Otherwise it updates the annotation that is derived from the status.
-func (r *EtcdBackupReconciler) updateStatus(ctx context.Context, b *v1alpha1.EtcdBackup, s *backups.BackupResult, d backupplan.Decision) error {
+func (r *EtcdBackupReconciler) updateStatus(
+	ctx context.Context, b *v1alpha1.EtcdBackup, s *backups.BackupResult, d backupplan.Decision, exemption backupplan.ExemptionDecision,
+) error {
 	var startTime metav1.Time
 	if s.SaveJob != nil {
 		startTime = s.SaveJob.CreationTimestamp
 	}
-	desired := backups.ForBackup(b, s.Observation, d, r.Observer.Self, startTime, r.now())
+	desired := backups.WithExemption(b, backups.ForBackup(b, s.Observation, d, r.Observer.Self, startTime, r.now()), exemption, r.now())
 	if desired.Operator != "" {
 		desired.Operator = r.Observer.Self // A finished backup is handed over too, so that only one operator deletes its data.
 	}
@@ -126,12 +156,14 @@ func (r *EtcdBackupReconciler) updateStatus(ctx context.Context, b *v1alpha1.Etc
 		desired.Record.JobDefaults = resource.JobDefaultsToRecord(s.Cluster)
 	}
 	if equality.Semantic.DeepEqual(b.Status, desired) {
-		return r.backupActor().AnnotateStoredAs(ctx, b)
+		return r.backupActor().AnnotateStoredAs(ctx, b, s.SavedManifest())
 	}
+	desired.DeletionTime = nil // The schedule owns this field. A value from a stale cache must not bring a mark back.
 	if _, err := r.applyStatus(ctx, v1alpha1.KindEtcdBackup, b, desired); client.IgnoreNotFound(err) != nil {
 		return err
 	}
-	if d.Outcome != "" && s.Observation.Outcome != d.Outcome {
+	isOneOfMany := d.Outcome == backupplan.OutcomeComplete && s.ConfirmJob != nil
+	if d.Outcome != "" && s.Observation.Outcome != d.Outcome && !isOneOfMany {
 		text := scope.NewBackupPrinter(b).Print(d.Message)
 		log.FromContext(ctx).Info(text, "reason", d.Reason, "outcome", d.Outcome)
 		r.recordEvent(b, nil, d.Warn, string(d.Reason), string(d.Outcome), text)
@@ -143,6 +175,8 @@ func (r *EtcdBackupReconciler) updateStatus(ctx context.Context, b *v1alpha1.Etc
 // stores, Secrets and the causes that keep a pod from starting must be polled.
 func (r *EtcdBackupReconciler) requeueAfter(d backupplan.Decision) time.Duration {
 	switch {
+	case d.RequeueAfter > 0:
+		return d.RequeueAfter
 	case d.Reason == "" || d.Outcome != "":
 		return 0
 	case d.Reason == reason.Running || d.Reason == reason.PodNotStarting:
@@ -157,11 +191,37 @@ func hasPendingWork(o client.Object) bool {
 	return b.Status.CompletionTime == nil || b.Annotations[v1alpha1.AnnotationDeleteData] != ""
 }
 
+// confirmJobEnded accepts the end and the deletion of a Job that confirms inherited backups.
+func confirmJobEnded() predicate.Predicate {
+	return predicate.And(
+		predicate.NewPredicateFuncs(func(o client.Object) bool { return strings.HasPrefix(o.GetName(), resource.ConfirmJobPrefix) }),
+		predicate.Funcs{CreateFunc: func(event.CreateEvent) bool { return false }},
+		updatePredicate(func(old, updated *batchv1.Job) bool {
+			return len(old.Status.Conditions) != len(updated.Status.Conditions)
+		}),
+	)
+}
+
+// mapToUnconfirmed returns requests for the inherited backups in the namespace of a Job that may wait for it.
+func (r *EtcdBackupReconciler) mapToUnconfirmed(ctx context.Context, job client.Object) (requests []reconcile.Request) {
+	list := &v1alpha1.EtcdBackupList{}
+	if err := r.Client.List(ctx, list, client.InNamespace(job.GetNamespace()), client.UnsafeDisableDeepCopy); err != nil {
+		log.FromContext(ctx).Error(err, "list the backups that wait for a Job", "job", job.GetName())
+	}
+	for i := range list.Items {
+		if b := &list.Items[i]; b.Status.StartTime == nil && b.Annotations[v1alpha1.AnnotationManifest] != "" {
+			requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(b)})
+		}
+	}
+	return requests
+}
+
 // SetupWithManager registers the reconciler and its watches.
 func (r *EtcdBackupReconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.EtcdBackup{}).
 		Owns(&batchv1.Job{}).
+		Watches(&batchv1.Job{}, handler.EnqueueRequestsFromMapFunc(r.mapToUnconfirmed), builder.WithPredicates(confirmJobEnded())).
 		Watches(&corev1.Pod{}, enqueueByLabel(v1alpha1.LabelBackup)).
 		Watches(&v1alpha1.EtcdCluster{}, r.enqueueDependents(&v1alpha1.EtcdBackupList{}, "backups", hasPendingWork),
 			builder.WithPredicates(clusterAvailabilityChanged())).

@@ -4,7 +4,6 @@ package controllers
 
 import (
 	"testing"
-	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -91,53 +90,4 @@ func (s *backupFixture) annotateDeleteData(value string) {
 		metav1.SetMetaDataAnnotation(&b.ObjectMeta, v1alpha1.AnnotationDeleteData, value)
 	}
 	update(s.t, b)
-}
-
-// TestRetentionDeletesDataFirst verifies that retention deletes a backup's data before its object. With the policy
-// Retain it deletes only the object.
-func TestRetentionDeletesDataFirst(t *testing.T) {
-	t.Parallel()
-	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.WhenExpired = v1alpha1.ExpiryDelete })
-	first, second, third := s.runBackup(true), s.runBackup(true), s.runBackup(true)
-	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
-	s.settleSchedule()
-	s.wantBackups(first, second, third)
-	if s.getBackup(first).Annotations[v1alpha1.AnnotationDeleteData] != "true" ||
-		metav1.HasAnnotation(s.getBackup(second).ObjectMeta, v1alpha1.AnnotationDeleteData) {
-		t.Error("want the delete-data annotation on the oldest backup only")
-	}
-	s.wantSteadyState()
-	b := s.backupFixtureFor(first)
-	b.settleBackup()
-	b.finishJob(builders.EraseJobName(first), true, backupformat.Result{})
-	if remaining := b.settleBackup(); remaining != nil {
-		t.Errorf("%s still exists: %+v", first, remaining.Status)
-	}
-
-	retained := s.getBackup(second)
-	retained.Spec.WhenExpired = v1alpha1.ExpiryRetain
-	update(t, retained)
-	s.settleSchedule()
-	s.wantBackups(third)
-}
-
-// TestRejectedDeletionDoesNotBlockRetention verifies that an EtcdBackup reports an admission policy's rejection of its
-// deletion Job, and delays retention only for a limited time.
-func TestRejectedDeletionDoesNotBlockRetention(t *testing.T) {
-	t.Parallel()
-	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.WhenExpired = v1alpha1.ExpiryDelete })
-	first, second, _ := s.runBackup(true), s.runBackup(true), s.runBackup(true)
-	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
-	s.settleSchedule()
-	failCreation[*batchv1.Job](s.testOperator, errNoLimits)
-	b := s.backupFixtureFor(first)
-	reconcileOnce(t, b.controller, b.backup)
-	s.now = s.now.Add(30 * time.Minute)
-	s.settleSchedule()
-	if s.getBackup(second).Annotations[v1alpha1.AnnotationDeleteData] != "true" {
-		t.Error("retention still waits for the first backup")
-	}
-	b.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletionPending", "limits are required")
-	b.annotateDeleteData("") // No data was deleted, so the backup is still complete.
-	b.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "")
 }

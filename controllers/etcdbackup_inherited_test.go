@@ -75,15 +75,15 @@ func TestInheritedBackup(t *testing.T) {
 	reconcileOnce(t, &JobReconciler{s.Operator}, job)
 	b.adopt(string(original.UID))
 	s.runBackup(true)
-	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "Retention skips")
+	s.wantScheduleCondition(v1alpha1.ConditionRetentionApplied, metav1.ConditionTrue, "RetentionApplied", "Retention skips")
+	s.wantMarked()
 	b.settleBackup()
 	b.wantNoEraseJob()
 	wantNotFound[batchv1.Job](t, client.ObjectKeyFromObject(job))
 
 	b.adopt(string(b.backup.UID))
-	s.settleSchedule()
-	b.settleBackup()
-	c := b.wantJobArg(resource.EraseJobName(original.Name), fmt.Sprintf(`"ownerUID":%q`, original.UID))
+	s.deleteExpiredNow()
+	c := b.wantJobArg(s.pruneJobKey().Name, "."+string(original.UID))
 	for _, c := range []corev1.Container{c, job.Spec.Template.Spec.Containers[0]} {
 		if !slices.Contains(c.Env, corev1.EnvVar{Name: backupformat.EnvJobNamespace, Value: original.Namespace}) {
 			t.Errorf("container %s has no guard against copies: %v", c.Name, c.Env)

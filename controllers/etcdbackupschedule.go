@@ -161,6 +161,10 @@ func (r *EtcdBackupScheduleReconciler) reportConditionChanges(ctx context.Contex
 		switch c.Type {
 		case v1alpha1.ConditionStoreChecked, v1alpha1.ConditionReconciling, v1alpha1.ConditionStalled:
 			continue // A store check is reported when it is recorded. Reconciling and Stalled are derived from other conditions.
+		case v1alpha1.ConditionRetentionApplied:
+			if !isWarning {
+				continue // Each action of retention has its own Event.
+			}
 		case v1alpha1.ConditionScheduled:
 			if c.Reason != string(planned.Schedule.Decision.Reason) {
 				continue // It repeats a problem that another condition reports.

@@ -145,8 +145,7 @@ func TestScheduleRetention(t *testing.T) {
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) {
 		s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 2, KeepFailed: 1}
 	})
-	reconcileOnce(t, s.controller, s.schedule)
-	s.wantBackups(append([]string{"by-hand"}, names[1:]...)...)
+	s.deleteExpiredNow()
 	current := s.settleSchedule()
 	s.wantBackups(append([]string{"by-hand"}, names[2:]...)...)
 	s.wantSteadyState()
@@ -154,7 +153,8 @@ func TestScheduleRetention(t *testing.T) {
 		t.Errorf("the status lost the last run after retention: %+v", current.Status)
 	}
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention.KeepLast = 1 })
-	s.settleSchedule()
+	s.now = s.now.Add(time.Second)
+	s.deleteExpiredNow()
 	verified := names[3]
 	var failed string
 	for range 3 {

@@ -30,8 +30,8 @@ func (r *EtcdBackupScheduleReconciler) SetupWithManager(mgr ctrl.Manager) error 
 		Owns(&batchv1.Job{}).
 		Watches(&v1alpha1.EtcdBackupSchedule{}, handler.EnqueueRequestsFromMapFunc(r.mapToSiblings), builder.WithPredicates(specChanged())).
 		Watches(&corev1.Pod{}, enqueueByLabel(v1alpha1.LabelSchedule)).
-		Watches(&v1alpha1.EtcdBackup{}, enqueueByLabel(v1alpha1.LabelSchedule)).
-		Watches(&v1alpha1.EtcdBackup{}, handler.EnqueueRequestsFromMapFunc(r.mapToSchedules), builder.WithPredicates(backupHealthChanged())).
+		Watches(&v1alpha1.EtcdBackup{}, coalesceInherited(enqueueByLabel(v1alpha1.LabelSchedule))).
+		Watches(&v1alpha1.EtcdBackup{}, coalesceInherited(handler.EnqueueRequestsFromMapFunc(r.mapToSchedules)), builder.WithPredicates(backupHealthChanged())).
 		Watches(&v1alpha1.EtcdBackupStore{}, r.enqueueStoreUsers(v1alpha1.KindEtcdBackupSchedule)).
 		Watches(&v1alpha1.EtcdCluster{}, enqueueByLabel(v1alpha1.LabelDrill), builder.WithPredicates(drillProgressChanged())).
 		Watches(&v1alpha1.EtcdCluster{}, r.enqueueDependents(&v1alpha1.EtcdBackupScheduleList{}, "schedules", nil),

@@ -117,7 +117,7 @@ func (r *EtcdBackupStoreReconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Watches(&corev1.Pod{}, enqueueByLabel(v1alpha1.LabelStore)).
 		Watches(&v1alpha1.EtcdCluster{}, enqueueStores, builder.WithPredicates(clusterChangedExternally())).
 		Watches(&v1alpha1.EtcdBackupSchedule{}, enqueueStores, builder.WithPredicates(specChanged())).
-		Watches(&v1alpha1.EtcdBackup{}, enqueueStores, builder.WithPredicates(specChanged())).
+		Watches(&v1alpha1.EtcdBackup{}, coalesceInherited(enqueueStores), builder.WithPredicates(specChanged())).
 		WithOptions(controllerOptions()).
 		Complete(newFairReconciler(r, r.CacheBudget, nil))
 }

@@ -47,7 +47,7 @@ func mapToExternalEtcd(_ context.Context, o client.Object) []ctrl.Request {
 func (r *externalEtcdReconciler) setupWithManager(mgr ctrl.Manager) error {
 	return ctrl.NewControllerManagedBy(mgr).
 		Named("externaletcd").
-		Watches(&v1alpha1.EtcdBackup{}, handler.EnqueueRequestsFromMapFunc(mapToExternalEtcd)).
+		Watches(&v1alpha1.EtcdBackup{}, coalesceInherited(handler.EnqueueRequestsFromMapFunc(mapToExternalEtcd))).
 		Watches(&v1alpha1.EtcdBackupSchedule{}, handler.EnqueueRequestsFromMapFunc(mapToExternalEtcd)).
 		WithOptions(controllerOptions()).
 		Complete(newFairReconciler(r, r.CacheBudget, nil))

@@ -82,6 +82,7 @@ func TestExternalSchedule(t *testing.T) {
 	backup.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "")
 
 	second := s.getBackup(s.runBackup(true))
+	s.deleteExpiredNow()
 	s.wantBackups(second.Name)
 	s.wantSteadyState()
 	wantHealthy(1)

@@ -81,6 +81,13 @@ func TestScheduleAtItsQuota(t *testing.T) {
 	wantCondition(t, s.getSchedule().Status.Conditions, v1alpha1.ConditionScheduled, metav1.ConditionFalse, "BackupRefused",
 		"exceeded quota", "describe resourcequota")
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
+	for range 2 {
+		reconcileOnce(t, s.controller, s.schedule)
+	}
+	wantCondition(t, s.getSchedule().Status.Conditions, v1alpha1.ConditionScheduled, metav1.ConditionFalse, "BackupRefused", "delete-expired-until")
+	s.updateSchedule(func(o *v1alpha1.EtcdBackupSchedule) {
+		o.Annotations = map[string]string{v1alpha1.AnnotationDeleteExpiredUntil: s.getBackup(first).Status.DeletionTime.Format(time.RFC3339)}
+	})
 	s.settleSchedule()
 	s.wantBackups(second, third)
 	wantCondition(t, s.getSchedule().Status.Conditions, v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "")

@@ -37,6 +37,7 @@ func TestScheduleConfirms(t *testing.T) {
 		reconcileOnce(t, s.controller, s.schedule)
 	}
 	s.wantBackups(names[0])
+	s.wantMarked()
 	// A backup that the cache does not show yet is not created again.
 	s.Observer.Cached = apiServer
 	name := timetable.Name("often", s.advanceToNextRun())
@@ -67,7 +68,7 @@ func TestScheduleInterrupted(t *testing.T) {
 	s.Observer.Cached, s.Observer.Live = reader, reader
 	var wantNames []string
 	for n := range 6 {
-		s.failNthWrite(n/2+1, n%2 == 1) // The writes are: backup, mark, status. From the third run on, a deletion comes first.
+		s.failNthWrite(n/2+1, n%2 == 1) // The writes are: backup, mark, status.
 		name := timetable.Name("often", s.advanceToNextRun())
 		s.reconcileWithRetries()
 		s.finishBackup(name, true)
@@ -75,8 +76,8 @@ func TestScheduleInterrupted(t *testing.T) {
 		s.beforeWrite, s.afterWrite = nil, nil
 		s.settleSchedule()
 		wantNames = append(wantNames, name)
-		wantNames = wantNames[max(0, len(wantNames)-2):]
 		s.wantBackups(wantNames...)
+		s.wantMarked(wantNames[:max(0, len(wantNames)-2)]...)
 		s.wantSteadyState()
 	}
 	if s.injectedFaults != 6 {

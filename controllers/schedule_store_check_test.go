@@ -75,16 +75,16 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	s.wantSteadyState()
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention.KeepLast = 1 })
 	s.settleSchedule()
-	s.wantBackups(older, newer, running)
+	s.wantMarked()
 
-	// The newer backup is found again, so retention deletes the older one.
+	// The newer backup is found again, so the older one expires.
 	job = s.startNextStoreCheck(job)
 	s.finishStoreCheck(backupformat.Result{})
 	s.wantScheduleCondition(v1alpha1.ConditionStoreChecked, metav1.ConditionTrue, "StoreChecked", "")
 	copyBack.Cured(s.scheduleReason(v1alpha1.ConditionStoreChecked))
 	wantCondition(t, s.getBackup(newer).Status.Conditions, v1alpha1.ConditionAvailable, metav1.ConditionTrue, "InStore", "again")
 	wantNotStalled(t, s.backupFixtureFor(newer).wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "").Status.Conditions)
-	s.wantBackups(newer, running)
+	s.wantMarked(older)
 
 	job = s.startNextStoreCheck(job)
 	s.finishStoreCheck(backupformat.Result{Reason: backupformat.Unreachable, Message: "nothing answers there"})

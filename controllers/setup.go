@@ -96,7 +96,7 @@ func (r *EtcdClusterReconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Watches(&discoveryv1.EndpointSlice{}, enqueueCluster).
 		Watches(&batchv1.Job{}, enqueueCluster).
 		Watches(&v1alpha1.EtcdRestore{}, handler.EnqueueRequestsFromMapFunc(mapToCluster), builder.WithPredicates(restoreRequestChanged())).
-		Watches(&v1alpha1.EtcdBackup{}, handler.EnqueueRequestsFromMapFunc(mapToCluster), builder.WithPredicates(backupHealthChanged())).
+		Watches(&v1alpha1.EtcdBackup{}, coalesceInherited(handler.EnqueueRequestsFromMapFunc(mapToCluster)), builder.WithPredicates(backupHealthChanged())).
 		Watches(&v1alpha1.EtcdBackupSchedule{}, handler.EnqueueRequestsFromMapFunc(mapToCluster), builder.WithPredicates(backupHealthChanged())).
 		Watches(&v1alpha1.EtcdBackupStore{}, r.enqueueStoreUsers(v1alpha1.KindEtcdCluster), builder.WithPredicates(specChanged())).
 		WatchesRawSource(slotSource(r.RolloutSlots, r.adoptRollouts)).
@@ -192,6 +192,7 @@ func backupHealthChanged() predicate.Predicate {
 				!equality.Semantic.DeepEqual(archive.PublishedCondition(old), archive.PublishedCondition(updated)) ||
 				!old.Status.LastStoreCheckTime.Equal(updated.Status.LastStoreCheckTime) || (old.Status.Recovery == nil) != (updated.Status.Recovery == nil) ||
 				!equality.Semantic.DeepEqual(old.Status.LastDrill, updated.Status.LastDrill) ||
+				backups.RetentionWarning(old).String() != backups.RetentionWarning(updated).String() ||
 				backups.ScheduleBlocker(old).String() != backups.ScheduleBlocker(updated).String()
 		}),
 	)

@@ -174,6 +174,10 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.RestoreProgressApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RestoreRecord"):
 		return &apiv1alpha1.RestoreRecordApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("RetentionRecord"):
+		return &apiv1alpha1.RetentionRecordApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("RetentionRules"):
+		return &apiv1alpha1.RetentionRulesApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Rewind"):
 		return &apiv1alpha1.RewindApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ScheduledBackupTemplate"):

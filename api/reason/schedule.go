@@ -19,10 +19,32 @@ const (
 	StoreOrTimelineChanged Reason = "StoreOrTimelineChanged"
 	// ArchiveBase: (Event only) A backup starts at once, because the archive needs a base.
 	ArchiveBase Reason = "ArchiveBase"
-	// Retention: (Event only) A backup is deleted because spec.retention does not keep it.
+	// Retention: (Event only) Backups expire or are deleted because spec.retention does not keep them, or are kept after all.
 	Retention Reason = "Retention"
 	// TemplateChanged: (Event only) A backup that could not start is deleted, because spec.template or the store has changed.
 	TemplateChanged Reason = "TemplateChanged"
+)
+
+// Reasons of the condition RetentionApplied.
+const (
+	// RetentionApplied: retention works. The message says how many backups have expired, and when they are deleted.
+	RetentionApplied Reason = "RetentionApplied"
+	// MassDeletionPending: a change of spec.retention or spec.archive.keepFor deletes more than half of what is kept, a day after it was made.
+	MassDeletionPending Reason = "MassDeletionPending"
+	// KeepWithinTooShort: keepWithin is the only rule, and is shorter than the time between two backups. It deletes nothing.
+	KeepWithinTooShort Reason = "KeepWithinTooShort"
+	// DeletionBlocked: expired backups cannot be deleted, for example because of an object lock. New backups are still made.
+	DeletionBlocked Reason = "DeletionBlocked"
+	// BadDeletionTime: the annotation etcd.quorate.dev/delete-expired-until is no time, or is more than a day ahead. It is ignored.
+	BadDeletionTime Reason = "BadDeletionTime"
+)
+
+// Reasons of the condition Exempt of an EtcdBackup.
+const (
+	// ExemptInStore: the store records that no retention deletes the backup, in whichever Kubernetes it runs.
+	ExemptInStore Reason = "ExemptInStore"
+	// ExemptionPending: the store does not agree with the label etcd.quorate.dev/schedule yet. The message says why.
+	ExemptionPending Reason = "ExemptionPending"
 )
 
 // Reasons for the steps of a schedule's store check.

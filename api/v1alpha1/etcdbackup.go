@@ -251,6 +251,11 @@ type EtcdBackupStatus struct {
 	// +optional
 	ScheduleName string `json:"scheduleName,omitempty"`
 
+	// When the retention of that schedule deletes this backup: a day after no rule kept it any more.
+	// Not set while a rule keeps it.
+	// +optional
+	DeletionTime *metav1.Time `json:"deletionTime,omitempty"`
+
 	// URL of the data in the store.
 	// +optional
 	Location string `json:"location,omitempty"`
@@ -325,6 +330,10 @@ type BackupRecord struct {
 	// +optional
 	MaybePartlyDeleted bool `json:"maybePartlyDeleted,omitempty"`
 
+	// True if the store has the object that exempts this backup from retention.
+	// +optional
+	Exempt bool `json:"exempt,omitempty"`
+
 	// The pod settings that the backup's Job inherited from the EtcdCluster, without environment
 	// variables. Jobs use them after the EtcdCluster was deleted.
 	// +optional
@@ -358,4 +367,7 @@ const (
 	ConditionDataDeleted = "DataDeleted"
 	// ConditionAvailable: False: the data of a complete backup is missing in the store.
 	ConditionAvailable = "Available"
+	// ConditionExempt: True: the store records that no retention deletes this backup. False: that record is being written or
+	// removed, or cannot be. Only on a scheduled backup whose label etcd.quorate.dev/schedule was removed.
+	ConditionExempt = "Exempt"
 )

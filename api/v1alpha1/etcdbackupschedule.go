@@ -275,6 +275,10 @@ type ScheduleRecord struct {
 	// +optional
 	LastStoreCheckFailed bool `json:"lastStoreCheckFailed,omitempty"`
 
+	// The state of retention. The condition RetentionApplied says what it deletes.
+	// +optional
+	Retention RetentionRecord `json:"retention,omitzero"`
+
 	// The inputs of the last backup. If the store or the timeline changes, the schedule makes a
 	// backup at once. After a failed backup, so does a change of the Secrets.
 	// +optional
@@ -371,6 +375,9 @@ const (
 	ConditionHealthy = "Healthy"
 	// ConditionStoreChecked: True: the store was checked, and all backups are present.
 	ConditionStoreChecked = "StoreChecked"
+	// ConditionRetentionApplied: True: retention works, and the message says what it deletes next. False: a change would delete
+	// most backups, a rule cannot be meant as it is, or a deletion fails. Absent if the schedule keeps everything.
+	ConditionRetentionApplied = "RetentionApplied"
 	// ConditionDrillSucceeded: True: the last drill restored a cluster with the data that was backed up. Only with
 	// spec.drill.
 	ConditionDrillSucceeded = "DrillSucceeded"

@@ -62,12 +62,17 @@ const (
 	// AnnotationBackups is set to "true" on a ServiceAccount to let backup Jobs run under it. Without this opt-in,
 	// permission to create EtcdBackups would give access to any identity in the namespace.
 	AnnotationBackups = GroupName + "/backups"
-	// AnnotationDeleteData is set to "true" on an EtcdBackup, by a user or by retention. The operator then deletes the
+	// AnnotationDeleteData is set to "true" on an EtcdBackup by a user. The operator then deletes the
 	// data from the store, and the EtcdBackup afterwards.
 	AnnotationDeleteData = GroupName + "/delete-data"
 	// AnnotationStoredAs on an EtcdBackup is its name in the store, followed by @sha256:CHECKSUM once it is complete. An
 	// EtcdBackup that is created with this annotation inherits that backup, and never saves a new one.
 	AnnotationStoredAs = GroupName + "/stored-as"
+	// AnnotationManifest on an EtcdBackup repeats the manifest of its backup, so that one Job can confirm many inherited backups.
+	AnnotationManifest = GroupName + "/manifest"
+	// AnnotationDeleteExpiredUntil is set by a user on an EtcdBackupSchedule, to a time in RFC 3339 format that is at most a day ahead.
+	// Retention then deletes at once what it would delete until that time.
+	AnnotationDeleteExpiredUntil = GroupName + "/delete-expired-until"
 	// AnnotationAdopted is set by a user on an inherited EtcdBackup to allow the deletion of its data. Its value is the UID of
 	// the EtcdBackup itself, so it needs permission to update that object, and has no effect in a copy of the namespace.
 	AnnotationAdopted = GroupName + "/adopted"

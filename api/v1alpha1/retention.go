@@ -1,10 +1,13 @@
 package v1alpha1
 
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 // BackupRetention specifies which backups to keep. A backup is kept if any rule keeps it.
 // Without rules, all backups are kept. The newest verified backup is always kept, and so
 // is the newest one verified by a restore. Retention only counts and deletes backups whose
 // label etcd.quorate.dev/schedule is the schedule's name. To keep a backup indefinitely,
-// remove that label.
+// remove that label. A backup that no rule keeps is deleted a day later, so that a running
+// restore can finish, and a change can be taken back.
 type BackupRetention struct {
 	// Keep this many of the newest backups. Default: not set.
 	// +kubebuilder:validation:Minimum=1
@@ -13,7 +16,9 @@ type BackupRetention struct {
 	KeepLast int32 `json:"keepLast,omitempty"`
 
 	// Keep backups that are at most this much older than the newest verified backup, such as
-	// 30d or 72h; between 1m and 87600h (ten years). Default: not set.
+	// 30d or 72h; between 1m and 87600h (ten years). The unit m means minutes. If this is the
+	// only rule, and shorter than the time between two backups, it is reported and ignored.
+	// Default: not set.
 	// +kubebuilder:validation:XValidation:rule=`isDuration(self) && seconds(self) >= seconds('1m') && seconds(self) <= seconds('87600h')`,message="spec.retention.keepWithin must be between 1m and 87600h, in days, hours, minutes and seconds such as 30d"
 	// +optional
 	KeepWithin *Duration `json:"keepWithin,omitempty"`
@@ -66,4 +71,34 @@ type BackupRetention struct {
 	// +kubebuilder:validation:XValidation:rule=`isDuration(self) && seconds(self) >= seconds('1m') && seconds(self) <= seconds('87600h')`,message="spec.retention.keepFailedWithin must be between 1m and 87600h, in days, hours, minutes and seconds such as 7d"
 	// +optional
 	KeepFailedWithin *Duration `json:"keepFailedWithin,omitempty"`
+}
+
+// RetentionRecord is what the operator remembers about the retention of a schedule.
+type RetentionRecord struct {
+	// The rules in effect.
+	// +optional
+	Rules *RetentionRules `json:"rules,omitempty"`
+
+	// The rules from before a recent change.
+	// +optional
+	FormerRules *RetentionRules `json:"formerRules,omitempty"`
+
+	// When the former rules stop protecting what they kept: a day after the last change.
+	// +optional
+	FormerUntil *metav1.Time `json:"formerUntil,omitempty"`
+
+	// How often a backup was kept after its deletion was due. Each time, the store is checked again.
+	// +optional
+	LateReprieves int64 `json:"lateReprieves,omitempty"`
+}
+
+// RetentionRules is a copy of the settings of a schedule that decide what is kept.
+type RetentionRules struct {
+	// A copy of `spec.retention`.
+	// +optional
+	Backups BackupRetention `json:"backups,omitzero"`
+
+	// How far back the archive reaches, in seconds. Not set without an archive.
+	// +optional
+	ArchiveSeconds int64 `json:"archiveSeconds,omitempty"`
 }

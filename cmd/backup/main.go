@@ -1,4 +1,4 @@
-// Command backup runs in the Jobs that save, verify, restore, list and delete backups. Its one argument is a
+// Command backup runs in the Jobs that save, verify, restore, list and delete backups. Its arguments together are one
 // backupformat.Request. See internal/backup/job.
 package main
 
@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 	"time"
 
@@ -37,12 +38,12 @@ type operation struct {
 // run carries out a request, and writes its result as the termination message and as one log line. It returns the exit code: 0 for
 // success, 2 without a request, backupformat.ExitRefused if a retry would fail in the same way, and 1 for any other failure.
 func run(ctx context.Context, args []string, stderr io.Writer) int {
-	if len(args) != 1 {
+	if len(args) == 0 {
 		fmt.Fprintln(stderr, "usage: backup REQUEST\nThe operator and the kubectl plugin run this program in Jobs, and pass the request as JSON.")
 		return 2
 	}
 	log.SetOutput(io.Discard) // The S3 SDK copies server responses verbatim to the standard logger.
-	request, decodeErr := backupformat.DecodeRequest(args[0])
+	request, decodeErr := backupformat.DecodeRequest(strings.Join(args, ""))
 	o := &operation{Request: request, log: slog.New(slog.NewJSONHandler(stderr, nil)).With("operation", request.Operation())}
 	var err error
 	if decodeErr != nil {
@@ -105,13 +106,29 @@ func (o *operation) run(ctx context.Context) error {
 		return o.witness(ctx, st)
 	case o.Find != nil:
 		return o.find(ctx, st)
-	case o.Delete != nil:
-		return job.Delete(ctx, st, job.DeleteOptions{Name: o.Selection.Name, UID: o.Delete.OwnerUID})
-	case o.Probe != nil:
-		o.result.Warning, err = job.Probe(ctx, st, o.Probe.WriteIn)
-		return err
+	case !o.UsesKeys():
+		return o.runWithoutKeys(ctx, st)
 	}
 	return o.runReader(ctx, st)
+}
+
+// runWithoutKeys carries out the operations that need only the store.
+func (o *operation) runWithoutKeys(ctx context.Context, st *store.Store) (err error) {
+	switch name := o.Selection.Name; {
+	case o.Delete != nil:
+		err = job.Delete(ctx, st, job.DeleteOptions{Name: name, UID: o.Delete.OwnerUID})
+	case o.Prune != nil:
+		o.result.Prune, o.result.Warning, err = job.Prune(ctx, st, o.Prune.Backups)
+	case o.Exempt != nil && o.Exempt.Revoke:
+		err = st.Delete(ctx, name.ExemptionKey())
+	case o.Exempt != nil:
+		err = job.Exempt(ctx, st, name)
+	case o.Confirm != nil:
+		o.result.Confirm, err = job.Reader{Store: st}.Confirm(ctx, o.Confirm.Claims)
+	case o.Probe != nil:
+		o.result.Warning, err = job.Probe(ctx, st, o.Probe.WriteIn)
+	}
+	return err
 }
 
 // runReader carries out the operations that read backups with the store's keys.

@@ -68,8 +68,8 @@ func (s *site) testAuthorCannotDelete(saved *keySet) {
 	// Once the schedule has observed another generation, it has applied its retention to the forged backups.
 	s.apply(scheduleManifest("retention: {keepLast: 1}, startingDeadline: 1h"))
 	s.runKubectl("wait", "etcdbackupschedule/rare", "--for=jsonpath={.status.observedGeneration}=2", "--timeout=2m")
-	if err := testEnv.Get(callContext(s.t), s.key(genuine.Name), genuine); err != nil || genuine.Annotations[v1alpha1.AnnotationDeleteData] != "" {
-		promise.Broken(s.t, "forged backups have displaced %s: annotations %v, error %v", genuine.Name, genuine.Annotations, err)
+	if err := testEnv.Get(callContext(s.t), s.key(genuine.Name), genuine); err != nil || genuine.Status.DeletionTime != nil {
+		promise.Broken(s.t, "forged backups have displaced %s: deletion time %v, error %v", genuine.Name, genuine.Status.DeletionTime, err)
 	}
 	s.runPlugin("restore", "demo", "--backup", genuine.Name, "--yes")
 	s.assertData(saved, "later")

@@ -63,6 +63,7 @@ func TestDisasterTwice(t *testing.T) {
 		promise.Broken(t, "retention has deleted %s before it was adopted", firstScheduled.Name)
 	}
 	assertContains(t, s.runPlugin("adopt-backups", "demo", "--yes"), firstScheduled.Name)
+	s.deleteExpired("rare", firstScheduled.Name)
 	eventually(t, longTimeout, "retention deletes the adopted backup", func(context.Context) error {
 		if isStored(firstScheduled) {
 			return fmt.Errorf("the store has %v", s.listStored("main"))

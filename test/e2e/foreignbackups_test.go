@@ -36,6 +36,7 @@ func TestForeignBackups(t *testing.T) {
 	c.createPastRun("yearly", names[0], st.name)
 	newestBackup := c.createPastRun("yearly", names[1], st.name)
 	c.createSchedule("yearly", "0 0 1 1 *", st.name, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
+	ns.deleteExpired("yearly", names[0])
 	var want []string
 	for _, name := range append(keptPrefixes, newestBackup.objectPrefix()) {
 		want = append(want, name+".db.zst", name+".json")

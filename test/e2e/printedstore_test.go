@@ -85,9 +85,10 @@ func (i *incident) inheritedBackup() {
 	(&backup{i.namespace, b.Name}).waitForComplete()
 	i.apply(scheduleManifest("retention: {keepLast: 1}"))
 	i.waitForBackupCure()
-	m := i.waitForAdviceIn(v1alpha1.KindEtcdBackupSchedule, "rare", v1alpha1.ConditionScheduled, advice.AdoptBackups)
+	m := i.waitForAdviceIn(v1alpha1.KindEtcdBackupSchedule, "rare", v1alpha1.ConditionRetentionApplied, advice.AdoptBackups)
 	adopt := cure.Follow(i.t, advice.AdoptBackups).Reached(m)
 	i.run(adopt.Command())
+	i.deleteExpired("rare", b.Name)
 	i.waitForDeletion(b)
 	adopt.Cured(i.waitForReason(v1alpha1.KindEtcdBackupSchedule, "rare", v1alpha1.ConditionScheduled, reason.Scheduled))
 }

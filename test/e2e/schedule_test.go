@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 )
 
 // createSchedule creates an EtcdBackupSchedule for the cluster.
@@ -63,6 +65,37 @@ func (c *cluster) createPastRun(schedule, name, storeName string) *backup {
 	b.waitForComplete()
 	kubectl(c.t, "-n", c.namespace.name, "patch", "etcdbackup", name, "--subresource=status", "--type=merge", "-p", "status: {scheduleName: "+schedule+"}")
 	return b
+}
+
+// deleteExpired waits until retention has marked the backups, and then runs the command with which the schedule offers to delete them at once.
+func (ns *namespace) deleteExpired(schedule string, backups ...string) {
+	ns.t.Helper()
+	var until time.Time
+	for _, name := range backups {
+		eventually(ns.t, longTimeout, name+" has expired", func(context.Context) error {
+			b := &v1alpha1.EtcdBackup{}
+			if ns.read(name, b); b.Status.DeletionTime == nil {
+				return errors.New("it has no deletion time")
+			}
+			until = slices.MaxFunc([]time.Time{until, b.Status.DeletionTime.Time}, time.Time.Compare)
+			return nil
+		})
+	}
+
+	var command string
+	eventually(ns.t, mediumTimeout, "the schedule offers to delete them", func(context.Context) error {
+		s := &v1alpha1.EtcdBackupSchedule{}
+		ns.read(schedule, s)
+		m := diagnosis.Read(s.Status.Conditions, s.Status.Diagnoses, v1alpha1.ConditionRetentionApplied)
+		for _, a := range m.Advice {
+			if _, at, ok := strings.Cut(a.Command, v1alpha1.AnnotationDeleteExpiredUntil+"="); ok && at >= until.UTC().Format(time.RFC3339) {
+				command = a.Command
+				return nil
+			}
+		}
+		return errors.New(m.String())
+	})
+	kubectl(ns.t, strings.Fields(command)[1:]...)
 }
 
 // TestSchedule verifies that spec.immediate creates the first backup at once, that the next follows on schedule, and
@@ -125,6 +158,7 @@ func TestRetention(t *testing.T) {
 	c.createSchedule("yearly", "0 0 1 1 *", st.name, func(o *v1alpha1.EtcdBackupSchedule) {
 		o.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1}
 	})
+	ns.deleteExpired("yearly", names[:2]...)
 	clusterPrefix := "etcd/" + ns.name + "/demo/"
 	want := []string{newestPrefix + ".db.zst", newestPrefix + ".json", manualBackup.objectPrefix() + ".db.zst", manualBackup.objectPrefix() + ".json"}
 	slices.Sort(want)

@@ -3,9 +3,11 @@
 package e2e
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"testing"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -39,7 +41,8 @@ type store struct {
 type storeConfig struct {
 	down     bool
 	readOnly bool
-	rate     int // bytes per second to and from the Service; 0 means unlimited
+	rate     int           // bytes per second to and from the Service; 0 means unlimited
+	delay    time.Duration // for each request through the Service; it needs a rate
 }
 
 type storeOption func(*storeConfig)
@@ -53,6 +56,11 @@ func withStoreReadOnly(readOnly bool) storeOption {
 // test's direct client is not limited.
 func withStoreRate(bytesPerSecond int) storeOption {
 	return func(c *storeConfig) { c.rate = bytesPerSecond }
+}
+
+// withStoreDelay adds latency to each request, except those of the test's direct client.
+func withStoreDelay(delay time.Duration) storeOption {
+	return func(c *storeConfig) { c.delay, c.rate = delay, cmp.Or(c.rate, 1<<30) }
 }
 
 // withStoreDown sets whether the store is scaled to zero.

@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"fmt"
+	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -55,7 +56,8 @@ func (st *store) deployment() *appsv1.Deployment {
 	}
 	containers := []corev1.Container{st.container()}
 	if st.config.rate > 0 {
-		relay := relayContainer(storeRelayPort, fmt.Sprintf("127.0.0.1:%d", storeserver.Port), st.config.rate)
+		relay := relayContainer(storeRelayPort, fmt.Sprintf(":%d", storeserver.Port), st.config.rate)
+		relay.Args = slices.Insert(relay.Args, 0, "--delay="+st.config.delay.String())
 		relay.Ports = []corev1.ContainerPort{{Name: storePort, ContainerPort: storeRelayPort}}
 		containers[0].Ports = nil
 		containers = append(containers, relay)

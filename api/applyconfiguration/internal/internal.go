@@ -239,6 +239,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.BackupRecord
   map:
     fields:
+    - name: exempt
+      type:
+        scalar: boolean
     - name: jobDefaults
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.PodTemplate
@@ -773,6 +776,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: confirmedBy
       type:
         scalar: string
+    - name: deletionTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: diagnoses
       type:
         list:
@@ -1876,6 +1882,30 @@ var schemaYAML = typed.YAMLObject(`types:
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.RetentionPolicy
   scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.RetentionRecord
+  map:
+    fields:
+    - name: formerRules
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.RetentionRules
+    - name: formerUntil
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: lateReprieves
+      type:
+        scalar: numeric
+    - name: rules
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.RetentionRules
+- name: com.github.quorate.quorate.api.v1alpha1.RetentionRules
+  map:
+    fields:
+    - name: archiveSeconds
+      type:
+        scalar: numeric
+    - name: backups
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.BackupRetention
 - name: com.github.quorate.quorate.api.v1alpha1.Rewind
   map:
     fields:
@@ -1923,6 +1953,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: observedSchedule
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.ObservedSchedule
+    - name: retention
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.RetentionRecord
 - name: com.github.quorate.quorate.api.v1alpha1.ScheduledBackupTemplate
   map:
     fields:

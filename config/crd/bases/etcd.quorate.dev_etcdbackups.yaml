@@ -1177,6 +1177,13 @@ spec:
                   A second member that had the same data as the member that was backed up. Empty if there
                   is none, as in a single-member cluster.
                 type: string
+              deletionTime:
+                description: |-
+                  When the retention of that schedule deletes this backup: a day after no rule kept it any more.
+                  Not set while a rule keeps it.
+                maxLength: 35
+                pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                type: string
               diagnoses:
                 description: Cause and advice of each condition that has advice. Conditions
                   with the same message share one entry.
@@ -1362,6 +1369,8 @@ spec:
                 description: 'The operator''s private bookkeeping. It can change in
                   any release: do not read or edit it.'
                 properties:
+                  exempt:
+                    type: boolean
                   jobDefaults:
                     properties:
                       affinity:

@@ -395,7 +395,9 @@ spec:
                   keepWithin:
                     description: |-
                       Keep backups that are at most this much older than the newest verified backup, such as
-                      30d or 72h; between 1m and 87600h (ten years). Default: not set.
+                      30d or 72h; between 1m and 87600h (ten years). The unit m means minutes. If this is the
+                      only rule, and shorter than the time between two backups, it is reported and ignored.
+                      Default: not set.
                     maxLength: 22
                     pattern: ^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
                     type: string
@@ -1794,6 +1796,223 @@ spec:
                         type: string
                       suspended:
                         type: boolean
+                    type: object
+                  retention:
+                    properties:
+                      formerRules:
+                        properties:
+                          archiveSeconds:
+                            format: int64
+                            maximum: 9007199254740991
+                            minimum: -9007199254740991
+                            type: integer
+                            x-kubernetes-validations:
+                            - message: must be an integer
+                              rule: type(self) == int
+                          backups:
+                            properties:
+                              keepDaily:
+                                format: int32
+                                maximum: 10000
+                                minimum: 1
+                                type: integer
+                                x-kubernetes-validations:
+                                - message: must be an integer
+                                  rule: type(self) == int
+                              keepFailed:
+                                default: 3
+                                format: int32
+                                maximum: 10000
+                                minimum: 1
+                                type: integer
+                                x-kubernetes-validations:
+                                - message: must be an integer
+                                  rule: type(self) == int
+                              keepFailedWithin:
+                                maxLength: 22
+                                pattern: ^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
+                                type: string
+                                x-kubernetes-validations:
+                                - message: spec.retention.keepFailedWithin must be
+                                    between 1m and 87600h, in days, hours, minutes
+                                    and seconds such as 7d
+                                  rule: '(self != '''' && self.matches(''^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$''))
+                                    && (duration(self.replace(''d'', ''h'')).getSeconds()
+                                    + (self.contains(''d'') ? int(self.split(''d'')[0])
+                                    * 23 * 3600 : 0)) >= duration(''1m'').getSeconds()
+                                    && (duration(self.replace(''d'', ''h'')).getSeconds()
+                                    + (self.contains(''d'') ? int(self.split(''d'')[0])
+                                    * 23 * 3600 : 0)) <= duration(''87600h'').getSeconds()'
+                              keepHourly:
+                                format: int32
+                                maximum: 10000
+                                minimum: 1
+                                type: integer
+                                x-kubernetes-validations:
+                                - message: must be an integer
+                                  rule: type(self) == int
+                              keepLast:
+                                format: int32
+                                maximum: 10000
+                                minimum: 1
+                                type: integer
+                                x-kubernetes-validations:
+                                - message: must be an integer
+                                  rule: type(self) == int
+                              keepMonthly:
+                                format: int32
+                                maximum: 10000
+                                minimum: 1
+                                type: integer
+                                x-kubernetes-validations:
+                                - message: must be an integer
+                                  rule: type(self) == int
+                              keepWeekly:
+                                format: int32
+                                maximum: 10000
+                                minimum: 1
+                                type: integer
+                                x-kubernetes-validations:
+                                - message: must be an integer
+                                  rule: type(self) == int
+                              keepWithin:
+                                maxLength: 22
+                                pattern: ^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
+                                type: string
+                                x-kubernetes-validations:
+                                - message: spec.retention.keepWithin must be between
+                                    1m and 87600h, in days, hours, minutes and seconds
+                                    such as 30d
+                                  rule: '(self != '''' && self.matches(''^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$''))
+                                    && (duration(self.replace(''d'', ''h'')).getSeconds()
+                                    + (self.contains(''d'') ? int(self.split(''d'')[0])
+                                    * 23 * 3600 : 0)) >= duration(''1m'').getSeconds()
+                                    && (duration(self.replace(''d'', ''h'')).getSeconds()
+                                    + (self.contains(''d'') ? int(self.split(''d'')[0])
+                                    * 23 * 3600 : 0)) <= duration(''87600h'').getSeconds()'
+                              keepYearly:
+                                format: int32
+                                maximum: 10000
+                                minimum: 1
+                                type: integer
+                                x-kubernetes-validations:
+                                - message: must be an integer
+                                  rule: type(self) == int
+                            type: object
+                        type: object
+                      formerUntil:
+                        maxLength: 35
+                        pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                        type: string
+                      lateReprieves:
+                        format: int64
+                        maximum: 9007199254740991
+                        minimum: -9007199254740991
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
+                      rules:
+                        properties:
+                          archiveSeconds:
+                            format: int64
+                            maximum: 9007199254740991
+                            minimum: -9007199254740991
+                            type: integer
+                            x-kubernetes-validations:
+                            - message: must be an integer
+                              rule: type(self) == int
+                          backups:
+                            properties:
+                              keepDaily:
+                                format: int32
+                                maximum: 10000
+                                minimum: 1
+                                type: integer
+                                x-kubernetes-validations:
+                                - message: must be an integer
+                                  rule: type(self) == int
+                              keepFailed:
+                                default: 3
+                                format: int32
+                                maximum: 10000
+                                minimum: 1
+                                type: integer
+                                x-kubernetes-validations:
+                                - message: must be an integer
+                                  rule: type(self) == int
+                              keepFailedWithin:
+                                maxLength: 22
+                                pattern: ^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
+                                type: string
+                                x-kubernetes-validations:
+                                - message: spec.retention.keepFailedWithin must be
+                                    between 1m and 87600h, in days, hours, minutes
+                                    and seconds such as 7d
+                                  rule: '(self != '''' && self.matches(''^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$''))
+                                    && (duration(self.replace(''d'', ''h'')).getSeconds()
+                                    + (self.contains(''d'') ? int(self.split(''d'')[0])
+                                    * 23 * 3600 : 0)) >= duration(''1m'').getSeconds()
+                                    && (duration(self.replace(''d'', ''h'')).getSeconds()
+                                    + (self.contains(''d'') ? int(self.split(''d'')[0])
+                                    * 23 * 3600 : 0)) <= duration(''87600h'').getSeconds()'
+                              keepHourly:
+                                format: int32
+                                maximum: 10000
+                                minimum: 1
+                                type: integer
+                                x-kubernetes-validations:
+                                - message: must be an integer
+                                  rule: type(self) == int
+                              keepLast:
+                                format: int32
+                                maximum: 10000
+                                minimum: 1
+                                type: integer
+                                x-kubernetes-validations:
+                                - message: must be an integer
+                                  rule: type(self) == int
+                              keepMonthly:
+                                format: int32
+                                maximum: 10000
+                                minimum: 1
+                                type: integer
+                                x-kubernetes-validations:
+                                - message: must be an integer
+                                  rule: type(self) == int
+                              keepWeekly:
+                                format: int32
+                                maximum: 10000
+                                minimum: 1
+                                type: integer
+                                x-kubernetes-validations:
+                                - message: must be an integer
+                                  rule: type(self) == int
+                              keepWithin:
+                                maxLength: 22
+                                pattern: ^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
+                                type: string
+                                x-kubernetes-validations:
+                                - message: spec.retention.keepWithin must be between
+                                    1m and 87600h, in days, hours, minutes and seconds
+                                    such as 30d
+                                  rule: '(self != '''' && self.matches(''^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$''))
+                                    && (duration(self.replace(''d'', ''h'')).getSeconds()
+                                    + (self.contains(''d'') ? int(self.split(''d'')[0])
+                                    * 23 * 3600 : 0)) >= duration(''1m'').getSeconds()
+                                    && (duration(self.replace(''d'', ''h'')).getSeconds()
+                                    + (self.contains(''d'') ? int(self.split(''d'')[0])
+                                    * 23 * 3600 : 0)) <= duration(''87600h'').getSeconds()'
+                              keepYearly:
+                                format: int32
+                                maximum: 10000
+                                minimum: 1
+                                type: integer
+                                x-kubernetes-validations:
+                                - message: must be an integer
+                                  rule: type(self) == int
+                            type: object
+                        type: object
                     type: object
                 type: object
               recovery:

@@ -49,6 +49,10 @@ type CatalogEntry struct {
 	EtcdVersion        string       `json:"etcdVersion,omitempty"`
 	// WithoutQuorum is true if the cluster had no quorum, so that the backup may lack acknowledged writes.
 	WithoutQuorum bool `json:"withoutQuorum,omitempty"`
+	// Exempt is true if the store exempts the backup from retention.
+	Exempt bool `json:"exempt,omitempty"`
+	// Summary lets an EtcdBackup inherit the backup without a Job of its own.
+	Summary Summary `json:"summary,omitempty"`
 	// Period is set for a backup with which a period of the archive begins. Later backups within that period have none.
 	Period *Period `json:"period,omitempty"`
 	// DivergedFrom is the end of its timeline's archive, if the backup has another history than that.

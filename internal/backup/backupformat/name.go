@@ -161,3 +161,15 @@ func ParseObject(key string) Object {
 	}
 	return o
 }
+
+// exemptionSuffix ends the key of the object that exempts a backup from retention. Only its existence counts.
+const exemptionSuffix = ".keep"
+
+// ExemptionKey returns the key of the backup's exemption, relative to the store's prefix.
+func (n Name) ExemptionKey() string { return string(n) + exemptionSuffix }
+
+// ParseExemptionKey is the inverse of Name.ExemptionKey. It returns false for any other object.
+func ParseExemptionKey(key string) (Name, bool) {
+	name, ok := strings.CutSuffix(key, exemptionSuffix)
+	return Name(name), ok
+}

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/timeline"
 )
 
-// Request is the one argument of cmd/backup, as JSON. It has exactly one operation. Users can read the arguments of a Job, so
+// Request is the argument of cmd/backup, as JSON. It has exactly one operation. Users can read the arguments of a Job, so
 // it contains no secret. backuppod.NewJob sets Version, Store and Paths.
 type Request struct {
 	// Version is the release of Quorate that has built the request.
@@ -29,7 +29,7 @@ type Request struct {
 	Timeline timeline.Record `json:"timeline,omitzero"`
 	// Source is the etcd that Save reads, or Send during a move.
 	Source Source `json:"source,omitzero"`
-	// Selection is the state that Read and Send restore, and that Check only selects. Save, Find and Delete need its Name.
+	// Selection is the state that Read and Send restore, and that Check only selects. Save, Find, Delete and Exempt need its Name.
 	Selection Selection `json:"selection,omitzero"`
 
 	Save    *Save    `json:"save,omitempty"`
@@ -38,6 +38,9 @@ type Request struct {
 	Send    *Send    `json:"send,omitempty"`
 	Find    *Find    `json:"find,omitempty"`
 	Delete  *Delete  `json:"delete,omitempty"`
+	Prune   *Prune   `json:"prune,omitempty"`
+	Exempt  *Exempt  `json:"exempt,omitempty"`
+	Confirm *Confirm `json:"confirm,omitempty"`
 	Check   *Check   `json:"check,omitempty"`
 	Probe   *Probe   `json:"probe,omitempty"`
 	Witness *Witness `json:"witness,omitempty"`
@@ -161,6 +164,25 @@ type Delete struct {
 	OwnerUID string `json:"ownerUID"`
 }
 
+// MaxBatch limits the backups of one Prune or Confirm, so that the Job fits into Kubernetes, and its answer into a Result.
+const MaxBatch = 5000
+
+// Prune removes backups that have expired, except for those that the store exempts from retention.
+type Prune struct {
+	Backups []Name `json:"backups"`
+}
+
+// Exempt records in the store that no Prune may remove a backup.
+type Exempt struct {
+	// Revoke removes that record instead.
+	Revoke bool `json:"revoke,omitempty"`
+}
+
+// Confirm is Find for many backups. A Result has no room for their manifests, so the Job only compares them with what is claimed.
+type Confirm struct {
+	Claims []Claim `json:"claims"`
+}
+
 // Check inspects the directory of a schedule's backups, and removes leftovers. A Selection is evaluated as for a recovery.
 type Check struct {
 	Series Series `json:"series"`
@@ -199,7 +221,7 @@ func (r Request) Operation() (name string) {
 	for operation, isSet := range map[string]bool{
 		"save": r.Save != nil, "archive": r.Archive != nil, "read": r.Read != nil, "send": r.Send != nil, "find": r.Find != nil,
 		"delete": r.Delete != nil, "check": r.Check != nil, "probe": r.Probe != nil, "query": r.Query != nil, "relay": r.Relay != nil,
-		"witness": r.Witness != nil,
+		"witness": r.Witness != nil, "prune": r.Prune != nil, "exempt": r.Exempt != nil, "confirm": r.Confirm != nil,
 	} {
 		if isSet && name != "" {
 			return ""
@@ -213,6 +235,13 @@ func (r Request) Operation() (name string) {
 // UsesStore is false for a relay, for a move, and for the Send of a kept file.
 func (r Request) UsesStore() bool {
 	return r.Relay == nil && (r.Send == nil || r.Send.Fence == 0 && r.Send.KeptFor == 0)
+}
+
+// UsesKeys is false for the operations that neither check the protection of a backup nor add it.
+func (r Request) UsesKeys() bool {
+	onlyChangesObjects := r.Delete != nil || r.Prune != nil || r.Exempt != nil || r.Probe != nil
+	findsInherited := r.Confirm != nil || r.Find != nil && !r.Find.Own
+	return r.UsesStore() && !onlyChangesObjects && !findsInherited
 }
 
 // Encode returns the request as JSON.

@@ -17,7 +17,7 @@ const truncatedWarning = "the cause is only in the log of the Job"
 
 // Result is the outcome of a Job, which the Job writes as its termination message.
 //
-// Its JSON is one flat object that does not name the operation; see flatResult. A reader uses only the field of the operation
+// For most operations, its JSON is one flat object; see flatResult. A reader uses only the field of the operation
 // that it has requested.
 type Result struct {
 	// Reason and Message describe a failure. Both are empty on success.
@@ -30,7 +30,7 @@ type Result struct {
 	// Choice has the other values for Advice, or is nil.
 	Choice *Choice `json:"choice,omitempty"`
 
-	// Warning explains why a successful Check or Probe could not delete objects.
+	// Warning explains why a successful Check, Prune or Probe could not delete objects.
 	Warning string `json:"warning,omitempty"`
 	// Location is the URL of the backup's data, or of the store.
 	Location string `json:"location,omitempty"`
@@ -43,6 +43,8 @@ type Result struct {
 	Fetch   FetchResult   `json:"-"`
 	Check   CheckResult   `json:"-"`
 	Witness WitnessResult `json:"-"`
+	Prune   PruneResult   `json:"prune,omitzero"`
+	Confirm ConfirmResult `json:"confirm,omitzero"`
 }
 
 // sharedResult is a Result without its methods. Its JSON has the fields that all operations share.

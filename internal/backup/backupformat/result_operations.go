@@ -90,3 +90,29 @@ type ForkPeriod struct {
 	Revision int64          `json:"revision"`
 	Period   Period         `json:"period"`
 }
+
+// PruneResult has indexes into Prune.Backups. The store has refused to delete a backup that is in neither set; see Result.Warning.
+type PruneResult struct {
+	Deleted Indexes `json:"deleted,omitempty"`
+	Exempt  Indexes `json:"exempt,omitempty"`
+}
+
+// ConfirmResult has indexes into Confirm.Claims. A backup that is in neither set is not as claimed, and Find tells more.
+type ConfirmResult struct {
+	Confirmed Indexes `json:"confirmed,omitempty"`
+	Missing   Indexes `json:"missing,omitempty"`
+}
+
+// Indexes is a set of positions in a list, with one bit for each.
+type Indexes []byte
+
+// Add inserts a position.
+func (s *Indexes) Add(i int) {
+	for len(*s) <= i/8 {
+		*s = append(*s, 0)
+	}
+	(*s)[i/8] |= 1 << (i % 8)
+}
+
+// Has reports whether a position is in the set.
+func (s Indexes) Has(i int) bool { return i/8 < len(s) && s[i/8]&(1<<(i%8)) != 0 }

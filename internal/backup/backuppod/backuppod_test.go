@@ -1,6 +1,8 @@
 package backuppod
 
 import (
+	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -56,5 +58,28 @@ func TestSelectTime(t *testing.T) {
 		if got := Select(&v1alpha1.EtcdCluster{}, v1alpha1.BackupSelector{At: text}).At; !got.Equal(want) {
 			t.Errorf("%q selects %s, want %s", text, got, want)
 		}
+	}
+}
+
+// TestLargestRequest verifies that the largest batch fits into the arguments of a process, and its answer into a result.
+func TestLargestRequest(t *testing.T) {
+	request, result := backupformat.Request{Prune: &backupformat.Prune{}}, backupformat.Result{Warning: strings.Repeat("w", 4096)}
+	for i := range backupformat.MaxBatch {
+		long := strings.Repeat("n", 52)
+		request.Prune.Backups = append(request.Prune.Backups, backupformat.NewName(long, long, long, fmt.Sprintf("%036d", i)))
+		result.Prune.Deleted.Add(i)
+		result.Prune.Exempt.Add(i)
+	}
+
+	job := NewJob(v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket/$(x)"}, Settings{}, request)
+	args := job.Spec.Template.Spec.Containers[0].Args
+	if slices.ContainsFunc(args, func(arg string) bool { return len(arg) >= 128<<10 }) || len(strings.Join(args, "")) > 1<<20 {
+		t.Error("the arguments are too long")
+	}
+	if got := RequestOf(job); got.Prune == nil || !slices.Equal(got.Prune.Backups, request.Prune.Backups) || got.Store.URL != "s3://bucket/$(x)" {
+		t.Error("the Job has another request")
+	}
+	if got, err := backupformat.DecodeResult(result.Encode()); err != nil || !reflect.DeepEqual(got.Prune, result.Prune) {
+		t.Errorf("the result is lost: %s, %v", got.Message, err)
 	}
 }

@@ -58,7 +58,7 @@ func NewJob(store v1alpha1.EtcdBackupStoreSpec, settings Settings, r backupforma
 		pod.mountStore(store, &r)
 		pod.AutomountServiceAccountToken = new(template.ServiceAccountName != "" && store.SecretName == "" && PVCName(store) == "")
 	}
-	if r.UsesStore() && r.Delete == nil && r.Probe == nil && (r.Find == nil || r.Find.Own) {
+	if r.UsesKeys() {
 		pod.mountKeys(store, &r)
 	}
 	pod.mountClusterAccess(&r)
@@ -89,7 +89,7 @@ func NewJob(store v1alpha1.EtcdBackupStoreSpec, settings Settings, r backupforma
 // RequestOf returns the request of a Job from NewJob, or the zero value.
 func RequestOf(job *batchv1.Job) backupformat.Request {
 	for _, c := range job.Spec.Template.Spec.Containers { // Admission may have added a sidecar.
-		if r, err := backupformat.DecodeRequest(strings.ReplaceAll(cmp.Or(c.Args...), "$$", "$")); err == nil {
+		if r, err := backupformat.DecodeRequest(strings.ReplaceAll(strings.Join(c.Args, ""), "$$", "$")); err == nil {
 			return r
 		}
 	}
@@ -109,7 +109,10 @@ type podBuilder struct {
 
 // finishContainer adds the current container to the pod.
 func (p *podBuilder) finishContainer(r backupformat.Request) {
-	p.container.Args = []string{strings.ReplaceAll(r.Encode(), "$", "$$")} // The kubelet would expand $(NAME).
+	const maxArgumentRunes = 30_000 // Linux limits each argument to 128 KiB.
+	for part := range slices.Chunk([]rune(r.Encode()), maxArgumentRunes) {
+		p.container.Args = append(p.container.Args, strings.ReplaceAll(string(part), "$", "$$")) // The kubelet would expand $(NAME).
+	}
 	p.Containers = append(p.Containers, p.container)
 }
 

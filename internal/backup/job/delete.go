@@ -40,7 +40,7 @@ func Delete(ctx context.Context, st Store, o DeleteOptions) error {
 	} else if err != nil {
 		return err
 	}
-	for _, key := range o.Name.DataKeys() {
+	for _, key := range append(o.Name.DataKeys(), o.Name.ExemptionKey()) {
 		if err := st.Delete(ctx, key); err != nil {
 			return err
 		}

@@ -3,6 +3,7 @@ package job
 import (
 	"context"
 	"strings"
+	"sync"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/store"
@@ -11,10 +12,39 @@ import (
 // Find returns the manifest of a named backup if it is trusted, and its data has the right size. It neither
 // reads the data nor writes. The reason is NoBackup only if the store answers.
 func (r Reader) Find(ctx context.Context, s backupformat.Selection) (backupformat.Manifest, error) {
-	st := r.Store
-	if err := st.Check(ctx); err != nil {
+	if err := r.Store.Check(ctx); err != nil {
 		return backupformat.Manifest{}, err
 	}
+	return r.findInCheckedStore(ctx, s)
+}
+
+// Confirm compares many backups with what is claimed about them. It fails only if the store does.
+func (r Reader) Confirm(ctx context.Context, claims []backupformat.Claim) (result backupformat.ConfirmResult, _ error) {
+	if err := r.Store.Check(ctx); err != nil {
+		return result, err
+	}
+
+	var mu sync.Mutex
+	err := forEach(ctx, claims, func(ctx context.Context, i int, claim backupformat.Claim) error {
+		m, err := r.findInCheckedStore(ctx, backupformat.Selection{Name: claim.Name})
+
+		mu.Lock()
+		defer mu.Unlock()
+		switch reason := ReasonOf(err); {
+		case err == nil && m.Summary().ClaimFor(m.Name) == claim:
+			result.Confirmed.Add(i)
+		case reason == backupformat.NoBackup:
+			result.Missing.Add(i)
+		case isStoreError(err) && reason != backupformat.ColdStorage:
+			return err
+		}
+		return nil
+	})
+	return result, err
+}
+
+func (r Reader) findInCheckedStore(ctx context.Context, s backupformat.Selection) (backupformat.Manifest, error) {
+	st := r.Store
 	m, err := r.findManifest(ctx, s.Name, s.SHA256)
 	if err != nil {
 		return m, err

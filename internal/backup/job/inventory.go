@@ -21,6 +21,8 @@ type Inventory struct {
 	// backups has an entry for each manifest, whose trust is not checked yet. data has the data objects by their keys.
 	backups candidates
 	data    map[string]store.Object
+	// exempt has the backups that the store exempts from retention.
+	exempt map[backupformat.Name]bool
 }
 
 var errExcluded = backupformat.NoBackup.Errorf("the backup is excluded")
@@ -63,8 +65,11 @@ func readInventory(ctx context.Context, st Store, dir string, unread []string) (
 // readBackups lists the directory, and reads each manifest once, except those whose base name is in unread. One that cannot be read
 // becomes a backup with a problem, because an old object must not stop a recovery.
 func (inv *Inventory) readBackups(ctx context.Context, st Store, unread []string) error {
-	inv.data = map[string]store.Object{}
+	inv.data, inv.exempt = map[string]store.Object{}, map[backupformat.Name]bool{}
 	err := st.List(ctx, inv.dir, func(o store.Object) bool {
+		if name, ok := backupformat.ParseExemptionKey(o.Key); ok {
+			inv.exempt[name] = true
+		}
 		switch parsed := backupformat.ParseObject(o.Key); parsed.Kind {
 		case backupformat.KindData:
 			inv.data[o.Key] = o
@@ -114,7 +119,7 @@ func (inv *Inventory) narrow(dir string) *Inventory {
 		return inv
 	}
 	narrowed := &Inventory{
-		dir: dir, data: map[string]store.Object{},
+		dir: dir, data: map[string]store.Object{}, exempt: inv.exempt,
 		backups:  slices.DeleteFunc(slices.Clone(inv.backups), func(c candidate) bool { return !strings.HasPrefix(string(c.Name), dir) }),
 		Segments: inv.Segments.Filter(func(n backupformat.SegmentName) bool { return strings.HasPrefix(n.Namespace+"/"+n.Cluster+"/", dir) }),
 	}
@@ -154,7 +159,7 @@ func (r Reader) Catalog(ctx context.Context, dir string) (entries []backupformat
 			Name: c.Name, CreatedAt: c.CreatedAt, Timeline: c.TimelineID(), Lineage: c.Timeline.Lineage,
 			Revision: c.Revision, Size: c.Plain.Size, SHA256: c.Plain.SHA256, Encrypted: c.Encryption != nil,
 			Signed: slices.ContainsFunc(r.Trust.SignedBy, c.SignedBy), Verification: c.Verification, EtcdVersion: c.EtcdVersion,
-			WithoutQuorum: c.Member.Name == "", DivergedFrom: diverged[c.Name],
+			WithoutQuorum: c.Member.Name == "", DivergedFrom: diverged[c.Name], Exempt: inv.exempt[c.Name], Summary: c.Summary(),
 		}
 		if period, ok := periods[c.Name]; ok {
 			entry.Period = &period

@@ -35,6 +35,8 @@ var errInvalid = errors.New("the Job's answer is invalid. Check that --image is 
 type Client struct {
 	// Archive is sent with each query.
 	Archive Archive
+	// WithSummaries is sent with each query too.
+	WithSummaries bool
 	// OnWait, unless it is nil, is called at each sign of life before an answer.
 	OnWait func()
 	// DescribeFailure, unless it is nil, returns the text of an error that the Job reports, with its advice.
@@ -134,7 +136,7 @@ func (c *Client) FindRevision(ctx context.Context, q RevisionQuery) (int64, erro
 
 // call sends a query. Unless readRest is nil, it gets the data after a successful answer.
 func call[T any](ctx context.Context, c *Client, path string, q any, readRest func(T, io.Reader) error) (none T, _ error) {
-	body, err := json.Marshal(Request[any]{c.Archive, q})
+	body, err := json.Marshal(Request[any]{Archive: c.Archive, WithSummaries: c.WithSummaries, Query: q})
 	if err != nil {
 		return none, err
 	}

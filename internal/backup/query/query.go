@@ -44,7 +44,9 @@ const (
 // Request is the body of a query.
 type Request[T any] struct {
 	Archive Archive `json:"archive,omitzero"`
-	Query   T       `json:"query"`
+	// WithSummaries asks for CatalogEntry.Summary, which triples the size of a catalog.
+	WithSummaries bool `json:"withSummaries,omitempty"`
+	Query         T    `json:"query"`
 }
 
 // Archive identifies the archive of a running cluster, for the queries about activity, changes, times and revisions.

@@ -32,3 +32,40 @@ func TestArchiveKeepsItsBases(t *testing.T) {
 		}
 	}
 }
+
+func listDeleted(backups []Backup, policy Policy, now time.Time) (names []string) {
+	for _, v := range Evaluate(backups, policy, now) {
+		if v.Delete {
+			names = append(names, v.Backup.Name)
+		}
+	}
+	return names
+}
+
+// TestArchiveKeepsItsBaseBesideAnotherTimeline verifies that the backup of a competing timeline does not stand in for the oldest base.
+func TestArchiveKeepsItsBaseBesideAnotherTimeline(t *testing.T) {
+	now := time.Date(2026, 11, 28, 3, 0, 0, 0, time.UTC)
+	backup := func(name, timeline string, days int) Backup {
+		return Backup{Name: name, Cluster: timeline, Created: now.AddDate(0, 0, -days), State: Complete, Verified: Hash, Period: timeline}
+	}
+	backups := []Backup{backup("newest", "own", 0), backup("competing", "other", 8), backup("base", "own", 9), backup("older", "own", 10)}
+
+	if got := listDeleted(backups, Policy{KeepLast: 1, ArchiveFor: 7 * 24 * time.Hour}, now); !slices.Equal(got, []string{"older"}) {
+		t.Errorf("retention deletes %v", got)
+	}
+}
+
+// TestLineagesKeepTheirOwnRetention verifies that the backups of an empty replacement do not displace those of the former etcd.
+func TestLineagesKeepTheirOwnRetention(t *testing.T) {
+	now := time.Date(2026, 11, 28, 3, 0, 0, 0, time.UTC)
+	var backups []Backup
+	for days, id := range []string{"new", "new", "new", "former", "former", "former"} {
+		backups = append(backups, Backup{Name: strconv.Itoa(days), Cluster: id, Lineage: id, Created: now.AddDate(0, 0, -days), State: Complete, Verified: Hash})
+	}
+
+	for _, policy := range []Policy{{KeepLast: 2}, {KeepDaily: 2}, {KeepWithin: 24 * time.Hour}} {
+		if got := listDeleted(backups, policy, now); !slices.Equal(got, []string{"2", "5"}) {
+			t.Errorf("%+v deletes %v", policy, got)
+		}
+	}
+}

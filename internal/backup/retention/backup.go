@@ -38,6 +38,8 @@ type Backup struct {
 	Verified Verification
 	// Cluster is the etcd cluster ID of the source cluster.
 	Cluster string
+	// Lineage sets apart unrelated data under one name, such as an external etcd and its replacement. The rules count each by itself.
+	Lineage string
 	// Period identifies the part of the archive, without a gap, in which the backup was made. It is empty if that is unknown.
 	Period string
 	// Size is the stored size in bytes.
@@ -61,4 +63,13 @@ func sortNewestFirst(backups []Backup) []Backup {
 // filter returns the matching backups, in their original order.
 func filter(backups []Backup, matches func(Backup) bool) []Backup {
 	return slices.DeleteFunc(slices.Clone(backups), func(b Backup) bool { return !matches(b) })
+}
+
+// groupBy divides backups by a key, and keeps their order within each group.
+func groupBy(backups []Backup, key func(Backup) string) map[string][]Backup {
+	groups := map[string][]Backup{}
+	for _, b := range backups {
+		groups[key(b)] = append(groups[key(b)], b)
+	}
+	return groups
 }

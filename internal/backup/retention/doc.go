@@ -9,6 +9,7 @@
 //   - The newest verified backup is kept, and so is the newest one that was verified by a restore.
 //   - The newest verified backup of each previous cluster is kept, because a cluster that was recreated by mistake
 //     under the same name starts empty.
+//   - Backups displace only those of their own lineage. Each timeline keeps its own bases of the archive.
 //   - A running backup is kept. So is a backup with a future timestamp: after the clock was set back, its age is unknown.
 //   - A policy without rules deletes nothing.
 //   - Only a verified backup replaces an older verified one. A complete but unverified backup is kept in addition.

@@ -22,12 +22,18 @@ func Evaluate(backups []Backup, policy Policy, now time.Time) []Verdict {
 	past := filter(sorted, func(b Backup) bool { return !b.Created.After(now) })
 	complete := filter(past, func(b Backup) bool { return b.State == Complete })
 	verified := filter(past, Backup.IsVerified)
+
 	keep := keepReasons{}
 	keep.addProtected(verified)
-	keep.addBases(verified, policy.ArchiveFor)
-	// Apply the rules to the verified backups alone first, so that unverified backups cannot displace them.
-	keep.applyRules(policy, verified, verified)
-	keep.applyRules(policy, complete, verified)
+	for _, ofTimeline := range groupBy(verified, func(b Backup) string { return b.Cluster }) { // A backup is a base only for its own timeline.
+		keep.addBases(ofTimeline, verified[0].Created, policy.ArchiveFor)
+	}
+	for _, ofLineage := range groupBy(complete, func(b Backup) string { return b.Lineage }) {
+		// Apply the rules to the verified backups alone first, so that unverified backups cannot displace them.
+		onlyVerified := filter(ofLineage, Backup.IsVerified)
+		keep.applyRules(policy, onlyVerified, onlyVerified)
+		keep.applyRules(policy, ofLineage, onlyVerified)
+	}
 	keep.applyFailedRules(policy, filter(past, func(b Backup) bool { return b.State == Failed }), now)
 
 	verdicts := make([]Verdict, 0, len(sorted))
@@ -66,18 +72,18 @@ func (r keepReasons) addProtected(verified []Backup) {
 
 // addBases keeps the newest backup that is older than keepFor, and after it the first one of each period and of each day. The daily
 // ones take over from the oldest in turn: without them, no segment would ever expire. verified must be sorted newest first.
-func (r keepReasons) addBases(verified []Backup, keepFor time.Duration) {
+func (r keepReasons) addBases(verified []Backup, newest time.Time, keepFor time.Duration) {
 	if keepFor <= 0 {
 		return
 	}
 	step := min(keepFor, 24*time.Hour)
 	for i, b := range verified {
-		if i == len(verified)-1 || b.Created.Before(verified[0].Created.Add(-keepFor)) {
-			r.add(b, fmt.Sprintf("the archive begins with it (archive.keepFor %s)", formatDuration(keepFor)))
+		if i == len(verified)-1 || b.Created.Before(newest.Add(-keepFor)) {
+			r.add(b, fmt.Sprintf("the archive begins with it (archive.keepFor %s)", FormatDuration(keepFor)))
 			return
 		}
 		if older := verified[i+1]; b.Period == "" || b.Period != older.Period || older.Created.Before(b.Created.Truncate(step)) {
-			r.add(b, fmt.Sprintf("it is a base of the archive (archive.keepFor %s)", formatDuration(keepFor)))
+			r.add(b, fmt.Sprintf("it is a base of the archive (archive.keepFor %s)", FormatDuration(keepFor)))
 		}
 	}
 }
@@ -89,14 +95,17 @@ func (r keepReasons) applyRules(policy Policy, backups, verified []Backup) {
 			r.add(b, fmt.Sprintf("it is one of the newest (keepLast %d)", policy.KeepLast))
 		}
 		if policy.KeepWithin > 0 && (len(verified) == 0 || !b.Created.Before(verified[0].Created.Add(-policy.KeepWithin))) {
-			r.add(b, fmt.Sprintf("it is recent (keepWithin %s)", formatDuration(policy.KeepWithin)))
+			r.add(b, fmt.Sprintf("it is recent (keepWithin %s)", FormatDuration(policy.KeepWithin)))
 		}
 	}
 	for _, rule := range policy.periodRules() {
 		seen := map[string]bool{}
 		for _, b := range backups {
+			if len(seen) >= rule.keep {
+				break
+			}
 			name := rule.periodOf(b.Created.In(cmp.Or(policy.Zone, time.UTC)))
-			if seen[name] || len(seen) >= rule.keep {
+			if seen[name] {
 				continue
 			}
 			seen[name] = true
@@ -111,7 +120,7 @@ func (r keepReasons) applyFailedRules(policy Policy, failed []Backup, now time.T
 			r.add(b, fmt.Sprintf("it failed, and is one of the newest that did (keepFailed %d)", policy.KeepFailed))
 		}
 		if policy.KeepFailedWithin > 0 && !b.Created.Before(now.Add(-policy.KeepFailedWithin)) {
-			r.add(b, fmt.Sprintf("it failed, but recently (keepFailedWithin %s)", formatDuration(policy.KeepFailedWithin)))
+			r.add(b, fmt.Sprintf("it failed, but recently (keepFailedWithin %s)", FormatDuration(policy.KeepFailedWithin)))
 		}
 	}
 }

@@ -52,6 +52,16 @@ func (p Policy) periodRules() []periodRule {
 	}
 }
 
+// HasOnlyKeepWithin reports whether KeepWithin is the only rule for complete backups.
+func (p Policy) HasOnlyKeepWithin() bool {
+	others := p
+	others.KeepWithin = 0
+	return p.KeepWithin > 0 && others.describeRules() == ""
+}
+
+// HasRules reports whether the policy deletes any complete backup.
+func (p Policy) HasRules() bool { return p.describeRules() != "" }
+
 // describeRules lists the rules for complete backups, for use in a verdict. It returns "" if none is set.
 func (p Policy) describeRules() string {
 	var rules []string
@@ -59,7 +69,7 @@ func (p Policy) describeRules() string {
 		rules = append(rules, fmt.Sprintf("keepLast %d", p.KeepLast))
 	}
 	if p.KeepWithin > 0 {
-		rules = append(rules, "keepWithin "+formatDuration(p.KeepWithin))
+		rules = append(rules, "keepWithin "+FormatDuration(p.KeepWithin))
 	}
 	for _, r := range p.periodRules() {
 		if r.keep > 0 {
@@ -76,7 +86,7 @@ func (p Policy) describeFailedRules() string {
 		rules = append(rules, fmt.Sprintf("keepFailed %d", p.KeepFailed))
 	}
 	if p.KeepFailedWithin > 0 {
-		rules = append(rules, "keepFailedWithin "+formatDuration(p.KeepFailedWithin))
+		rules = append(rules, "keepFailedWithin "+FormatDuration(p.KeepFailedWithin))
 	}
 	return strings.Join(rules, ", ")
 }
@@ -84,4 +94,5 @@ func (p Policy) describeFailedRules() string {
 // zeroUnitTrimmer shortens a formatted duration, such as 72h0m0s to 72h.
 var zeroUnitTrimmer = strings.NewReplacer("h0m0s", "h", "m0s", "m")
 
-func formatDuration(d time.Duration) string { return zeroUnitTrimmer.Replace(d.String()) }
+// FormatDuration returns a duration as verdicts show it.
+func FormatDuration(d time.Duration) string { return zeroUnitTrimmer.Replace(d.String()) }

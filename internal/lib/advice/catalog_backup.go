@@ -85,6 +85,13 @@ var (
 		patch(thisSchedule, `spec.schedule="{cron}"`, `spec.timeZone="{zone}"`, `spec.drill.schedule="{drillCron}"`))
 	UpgradeForNewerFormat = define("UpgradeForNewerFormat", "Upgrade Quorate to the release that wrote that format, or a later one")
 
+	RestoreRetention = define("RestoreRetention", "To keep everything, take the change of EtcdBackupSchedule {schedule} back before then",
+		kubectl("edit "+thisSchedule))
+	CorrectKeepWithin = define("CorrectKeepWithin", "Set {fields} in EtcdBackupSchedule {schedule}. For example, six months are 180d",
+		patch(thisSchedule, `spec.retention.keepWithin="{duration}"`))
+	DeleteExpiredNow = define("DeleteExpiredNow", "If the store is full, and no restore elsewhere reads from it, delete them at once",
+		kubectl("annotate --overwrite "+thisSchedule+" "+group+"/delete-expired-until={time}"), deletes("the expired backups and segments"))
+
 	RaiseDrillTimeout = define("RaiseDrillTimeout", "If the drill only needs more time, set {fields}", patch(thisSchedule, `spec.drill.timeout="{duration}"`))
 	RemoveDrill       = define("RemoveDrill", "To do without drills, remove spec.drill", patch(thisSchedule, `spec.drill=null`))
 	AuditStoreWriters = define("AuditStoreWriters", "Do not rely on that backup, and find out whether another program has written to the store")

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
@@ -22,6 +23,9 @@ type BackupScope struct {
 	Backup  *v1alpha1.EtcdBackup
 	Cluster *v1alpha1.EtcdCluster
 	SaveJob *batchv1.Job
+	// ConfirmJob and Claims are those fields of BackupResult.
+	ConfirmJob *batchv1.Job
+	Claims     []backupformat.Claim
 	// Store may be nil for an action that creates no Job.
 	Store *v1alpha1.EtcdBackupStore
 	// MemberImage is the member image for the cluster's etcd version.
@@ -33,7 +37,7 @@ type BackupScope struct {
 func (a Actor) DoBackupAction(ctx context.Context, s *BackupScope, action backupplan.Action) error {
 	in := a.JobInputs(s.Cluster, s.Backup)
 	in.MemberImage = s.MemberImage
-	if action == backupplan.Start || action == backupplan.Find || action == backupplan.Erase {
+	if action == backupplan.Start || action == backupplan.Find || action == backupplan.Confirm || action == backupplan.Erase {
 		if err := a.confirmStore(ctx, s.Store); err != nil {
 			return err
 		}
@@ -52,6 +56,10 @@ func (a Actor) doBackupAction(ctx context.Context, s *BackupScope, in resource.J
 		return a.startBackup(ctx, b, s.Store, resource.GuardJob(resource.SaveJob(b, live, in), a.Now()))
 	case backupplan.Find:
 		return a.CreateJob(ctx, resource.FindJob(b, in))
+	case backupplan.Confirm:
+		return a.CreateJob(ctx, resource.ConfirmJob(b, s.Claims, in))
+	case backupplan.RetireConfirm:
+		return a.DeleteJob(ctx, s.ConfirmJob)
 	case backupplan.Stop:
 		if s.SaveJob == nil {
 			return nil
@@ -126,16 +134,32 @@ func (a Actor) startBackup(ctx context.Context, b *v1alpha1.EtcdBackup, store *v
 }
 
 // AnnotateStoredAs copies the backup's name in the store and its checksum from the status to an annotation, unless it
-// has them. Tools that restore a namespace keep annotations, but neither status nor UID.
-func (a Actor) AnnotateStoredAs(ctx context.Context, b *v1alpha1.EtcdBackup) error {
-	value := resource.StoredAs(b)
-	if b.Annotations[v1alpha1.AnnotationStoredAs] == value {
+// has them. Tools that restore a namespace keep annotations, but neither status nor UID. A manifest, unless it is nil, is copied too.
+func (a Actor) AnnotateStoredAs(ctx context.Context, b *v1alpha1.EtcdBackup, manifest *backupformat.Manifest) error {
+	annotated := b.DeepCopy()
+	if value := resource.StoredAs(b); value != "" {
+		metav1.SetMetaDataAnnotation(&annotated.ObjectMeta, v1alpha1.AnnotationStoredAs, value)
+	}
+	if manifest != nil {
+		metav1.SetMetaDataAnnotation(&annotated.ObjectMeta, v1alpha1.AnnotationManifest, string(manifest.Summary()))
+	}
+	if maps.Equal(annotated.Annotations, b.Annotations) {
 		return nil
 	}
-	annotated := b.DeepCopy()
-	metav1.SetMetaDataAnnotation(&annotated.ObjectMeta, v1alpha1.AnnotationStoredAs, value)
+
 	if err := a.Patch(ctx, b, annotated); client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) { // A change triggers the next reconcile.
 		return fmt.Errorf("annotate EtcdBackup %q: %w", b.Name, err)
 	}
 	return nil
+}
+
+// ChangeExemption creates or deletes the Job that changes the exemption of a backup in its store.
+func (a Actor) ChangeExemption(ctx context.Context, b *v1alpha1.EtcdBackup, observed *BackupResult, d backupplan.ExemptionDecision) error {
+	if d.DeleteJob {
+		return a.DeleteJob(ctx, observed.ExemptJob)
+	}
+
+	in := a.JobInputs(observed.Cluster, b)
+	in.Store = observed.Store.Spec
+	return a.CreateJob(ctx, resource.GuardJob(resource.ExemptJob(b, observed.Exemption.Wanted, in), a.Now()))
 }

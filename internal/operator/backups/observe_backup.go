@@ -26,6 +26,12 @@ type BackupResult struct {
 	Store *v1alpha1.EtcdBackupStore
 	// SaveJob is the Job that saves the backup. It is nil if the Job does not exist.
 	SaveJob *batchv1.Job
+	// ConfirmJob confirms this inherited backup together with others, or is nil. Claims are those for the next such Job.
+	ConfirmJob *batchv1.Job
+	Claims     []backupformat.Claim
+	// Exemption is zero unless the backup is complete. ExemptJob is nil if no Job changes the exemption.
+	Exemption backupplan.Exemption
+	ExemptJob *batchv1.Job
 	// Copy is zero unless a member is sending its database to that Job.
 	Copy memberapi.Transfer
 }
@@ -75,6 +81,9 @@ func (o Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*B
 	if res.Observation.LateFindJob, err = o.observeLateFindJob(ctx, b, res); err != nil {
 		return nil, err
 	}
+	if err := o.observeExemption(ctx, b, res); err != nil {
+		return nil, err
+	}
 	if deleteData == backupplan.DeleteDataRequested && eraseStatus.State == state.JobAbsent {
 		res.Observation.NeededBy, err = scope.FindDependentRestore(ctx, o.Observer, b)
 	}
@@ -114,7 +123,21 @@ func (o Observer) observeBackupInputs(ctx context.Context, b *v1alpha1.EtcdBacku
 	if obs.StoreProblem = problem; problem != nil || err != nil || !finds && !erases && !saves {
 		return err
 	}
+	if finds && obs.Inherited.UsesOthersJob() {
+		return nil
+	}
 	return o.observeJobInputs(ctx, b, res, saves)
+}
+
+// SavedManifest returns the manifest that a Job of the backup has reported, or nil.
+func (r *BackupResult) SavedManifest() *backupformat.Manifest {
+	if result := r.Observation.SaveJob.Result; result != nil {
+		return result.Save.Manifest
+	}
+	if in := r.Observation.Inherited; in != nil && in.FindJob.Result != nil {
+		return in.FindJob.Result.Find.Manifest
+	}
+	return nil
 }
 
 // observeJobInputs records in res whether the PVC, the Secrets and the ServiceAccount of the backup's next Job are usable.

@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/backups/scope"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -23,6 +24,9 @@ func (o Observer) observeBackupOrigin(ctx context.Context, b *v1alpha1.EtcdBacku
 		obs.Inherited = &backupplan.Inherited{
 			Reference: ref, FindJob: job, Adopted: scope.IsAdopted(b),
 			AwaitsCluster: res.UID == "" && o.Now().Sub(b.CreationTimestamp.Time) < clusterRestoreDelay,
+		}
+		if err == nil && obs.Outcome == "" && job.State == state.JobAbsent {
+			obs.Inherited.Batch, err = o.observeBatch(ctx, b, res)
 		}
 		return err
 	}

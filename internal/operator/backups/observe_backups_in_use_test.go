@@ -8,7 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/prune"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
@@ -27,6 +27,10 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 		}}
 		b.Spec.ClusterName, b.Status.StoreURL, b.Status.ScheduleName = "demo", store.Spec.URL, s.Name
 		b.Status.StartTime, b.Status.CompletionTime = new(metav1.NewTime(startedAt)), new(metav1.NewTime(startedAt.Add(time.Minute)))
+		b.Status.DeletionTime = new(metav1.NewTime(now))
+		if startedAt.Equal(now) {
+			b.Status.DeletionTime = nil
+		}
 		b.Status.Verified, b.Status.Revision = v1alpha1.VerificationHash, startedAt.Unix()
 		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionTrue}}
 		return b
@@ -75,8 +79,8 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 		"from a file":                  {newRestore(v1alpha1.BackupSelector{StoreName: store.Name, File: "snapshot.db"}), false},
 	} {
 		p := observeSchedule(t, s, store, newCluster(setFormed), newBackup(now.Add(-time.Hour)), newBackup(now), c.restore)
-		if d := schedule.Next(p.Schedule.Observation, now.Add(2*time.Minute)); (d.Action != schedule.Delete) != c.wantKept {
-			t.Errorf("%s: got decision %q %s; want the backup of 11:00 kept: %v", name, d.Action, d.Backup, c.wantKept)
+		if d := prune.Next(p.Prune.Observation, now.Add(2*time.Minute)); (d.Action != prune.DeleteObjects) != c.wantKept {
+			t.Errorf("%s: got decision %q %s; want the backup of 11:00 kept: %v", name, d.Action, d.Backups, c.wantKept)
 		}
 		toDelete := newBackup(now.Add(-time.Hour)).(*v1alpha1.EtcdBackup)
 		toDelete.Annotations = map[string]string{v1alpha1.AnnotationDeleteData: "true"}

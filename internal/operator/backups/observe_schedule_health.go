@@ -46,6 +46,7 @@ func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, 
 	if checked := scope.PublishedCondition(s, v1alpha1.ConditionStoreChecked); checked.Reason == reason.StoreCheckFailed {
 		source.CheckFailure = checked.Message
 	}
+	source.RetentionWarning = RetentionWarning(s)
 	source.Blocker, source.UnreadableCount = ScheduleBlocker(s), int(s.Status.UnreadableBackups)
 	source.CheckedAt = ptr.Deref(s.Status.LastStoreCheckTime, metav1.Time{}).Time
 	source.FormerLineages = scope.FindFormerLineages(s, c, s.Status.StoredClusters)
@@ -66,6 +67,14 @@ func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, 
 // ScheduleBlocker returns the message with which a schedule reports that it cannot make backups, or an empty one.
 func ScheduleBlocker(s *v1alpha1.EtcdBackupSchedule) message.Message {
 	if c := scope.PublishedCondition(s, v1alpha1.ConditionScheduled); schedule.BlocksBackups(c.Reason) {
+		return c.Message
+	}
+	return message.Message{}
+}
+
+// RetentionWarning returns the message with which a schedule warns of its retention, or an empty one.
+func RetentionWarning(s *v1alpha1.EtcdBackupSchedule) message.Message {
+	if c := scope.PublishedCondition(s, v1alpha1.ConditionRetentionApplied); c.Status == metav1.ConditionFalse {
 		return c.Message
 	}
 	return message.Message{}

@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/backups/archive"
 	"github.com/quorate/quorate/internal/operator/backups/drill"
+	"github.com/quorate/quorate/internal/operator/backups/prune"
 	"github.com/quorate/quorate/internal/operator/backups/schedule"
 	"github.com/quorate/quorate/internal/operator/backups/scope"
 	"github.com/quorate/quorate/internal/operator/backups/storecheck"
@@ -33,12 +34,13 @@ type Plan struct {
 	Scope    *scope.Scope
 	Archive  *archive.Part
 	Schedule *schedule.Part
+	Prune    *prune.Part
 	Check    *storecheck.Part
 	Drill    *drill.Part
 }
 
 // Parts returns the parts in the order in which they act.
-func (p *Plan) Parts() []Part { return []Part{p.Archive, p.Schedule, p.Check, p.Drill} }
+func (p *Plan) Parts() []Part { return []Part{p.Archive, p.Schedule, p.Prune, p.Check, p.Drill} }
 
 // ObserveSchedule observes a schedule, and decides the next step of each part. in needs only the operator's own settings.
 // An error means that Kubernetes could not be read.
@@ -50,10 +52,13 @@ func ObserveSchedule(ctx context.Context, o *observe.Observer, s *v1alpha1.EtcdB
 	if p.Archive, err = archive.Observe(ctx, o, p.Scope, in); err != nil {
 		return nil, fmt.Errorf("observe the archive: %w", err)
 	}
-	if p.Schedule, err = schedule.Observe(ctx, o, p.Scope, p.Archive.Settings); err != nil {
+	if p.Schedule, err = schedule.Observe(ctx, o, p.Scope); err != nil {
 		return nil, fmt.Errorf("observe the backups: %w", err)
 	}
-	if p.Check, err = storecheck.Observe(ctx, o, p.Scope, p.Archive.Settings); err != nil {
+	if p.Prune, err = prune.Observe(ctx, o, p.Scope, p.Archive.Settings); err != nil {
+		return nil, fmt.Errorf("observe retention: %w", err)
+	}
+	if p.Check, err = storecheck.Observe(ctx, o, p.Scope, p.Prune.Observation.KeepArchiveFor(o.Now())); err != nil {
 		return nil, fmt.Errorf("observe the store check: %w", err)
 	}
 	if p.Drill, err = drill.Observe(ctx, o, p.Scope); err != nil {
@@ -62,7 +67,7 @@ func ObserveSchedule(ctx context.Context, o *observe.Observer, s *v1alpha1.EtcdB
 
 	p.Archive.Observation.CheckFailed, p.Archive.Observation.CheckPending = p.Check.Observation.LastFailed, p.Check.Observation.ScopeChanged
 	if run := p.Drill.Observation.TempCluster; run != nil {
-		p.Schedule.Observation.BackupsInUse = append(p.Schedule.Observation.BackupsInUse, run.Backup)
+		p.Prune.Observation.InUse = append(p.Prune.Observation.InUse, run.Backup)
 	}
 	p.Decide(o.Now())
 	return p, nil
@@ -78,6 +83,9 @@ func (p *Plan) Decide(now time.Time) {
 	if p.Schedule.Made.Action == schedule.Make {
 		p.Archive.Decision.RecordBackup(now)
 	}
+
+	p.Prune.Observation.KeepBases = needs.KeepBases
+	p.Prune.Decision, p.Prune.Report = prune.Next(p.Prune.Observation, now), prune.Describe(p.Prune.Observation, now)
 
 	check := &p.Check.Observation
 	check.Archive, check.Backups, check.MustYield = needs, p.Schedule.Observation.Backups, p.Schedule.HasAction()

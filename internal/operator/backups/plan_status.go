@@ -39,7 +39,8 @@ func (p *Plan) Status(operator string, now metav1.Time) v1alpha1.EtcdBackupSched
 func (p *Plan) judgeHealth(now time.Time) health.Health {
 	sc, o, d := p.Scope, p.Schedule.Observation, p.Schedule.Decision
 	source := summarizeSchedule(sc.Schedule, sc.Cluster, sc.Store)
-	source.NextRun, source.Blocker, source.DrillFailure = d.NextRun, message.Message{}, message.Message{} // Drills have their own condition.
+	source.NextRun, source.Blocker = d.NextRun, message.Message{}
+	source.DrillFailure, source.RetentionWarning = message.Message{}, message.Message{} // Each has its own condition.
 	if schedule.BlocksBackups(d.Reason) {
 		source.Blocker = d.Message
 	}
@@ -74,10 +75,20 @@ func (p *Plan) summarize(healthy scope.Condition) scope.Condition {
 		problem.Reason, problem.Message = cmp.Or(problem.Reason, blocked.Reason), problem.Message.Join(blocked.Message.AsNote())
 	}
 
-	return scope.Condition{
+	c := scope.Condition{
 		Status: status.ConditionStatus(d.Scheduled && problem.Reason == ""), Reason: cmp.Or(problem.Reason, d.Reason),
 		Message: problem.Message.Join(d.Message.AsNote()).Join(p.Check.Decision.Warning.AsNote()),
 	}
+
+	// A warning of retention is shown, but backups still work. Expired backups may be what fills a store or a quota.
+	mayLackRoom := c.Reason == reason.BackupFailed || c.Reason == reason.BackupRefused
+	switch r := p.Prune.Report; {
+	case r.IsWarning() && c.Status == metav1.ConditionTrue:
+		c.Reason, c.Message = r.Reason, r.Message.Join(c.Message.AsNote())
+	case r.HasExpired && mayLackRoom:
+		c.Message = c.Message.Join(r.Message.AsNote())
+	}
+	return c
 }
 
 // findProblem returns the first other condition that reports a problem, or the zero value.
@@ -89,6 +100,8 @@ func (p *Plan) findProblem(healthy scope.Condition) scope.Condition {
 		return drilled
 	case archiving.IsFault():
 		return scope.Condition(archiving)
+	case p.Prune.Report.Reason == reason.KeepWithinTooShort:
+		return scope.Condition{Reason: p.Prune.Report.Reason, Message: p.Prune.Report.Message}
 	}
 	return scope.Condition{}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/backups/scope"
 	"github.com/quorate/quorate/internal/operator/backups/storecheck"
@@ -127,4 +128,18 @@ func formatBytes(n int64) string {
 		value /= 1024
 	}
 	return fmt.Sprintf("%.1f%ciB", value, units[unit])
+}
+
+// WithExemption returns the status of an EtcdBackup with the state of its exemption from retention.
+func WithExemption(b *v1alpha1.EtcdBackup, s v1alpha1.EtcdBackupStatus, d backupplan.ExemptionDecision, now metav1.Time) v1alpha1.EtcdBackupStatus {
+	printer := diagnosis.NewPrinter(b.Namespace, b.Spec.SourceName(), s.Diagnoses)
+	if s.Record.Exempt = d.Stored; d.Reason == "" {
+		meta.RemoveStatusCondition(&s.Conditions, v1alpha1.ConditionExempt)
+	} else {
+		status.SetCondition(&s.Conditions, metav1.Condition{
+			Type: v1alpha1.ConditionExempt, Status: status.ConditionStatus(d.Reason == reason.ExemptInStore), Reason: string(d.Reason), Message: printer.Print(d.Message),
+		}, b.Generation, now)
+	}
+	s.Diagnoses = printer.Diagnoses(s.Conditions)
+	return s
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/backups/archive"
 	"github.com/quorate/quorate/internal/operator/backups/drill"
 	"github.com/quorate/quorate/internal/operator/backups/health"
+	"github.com/quorate/quorate/internal/operator/backups/prune"
 	"github.com/quorate/quorate/internal/operator/backups/schedule"
 	"github.com/quorate/quorate/internal/operator/backups/storecheck"
 	"github.com/quorate/quorate/internal/operator/backups/summary"
@@ -31,11 +32,17 @@ import (
 //	slots 0 * * * *              zone Europe/Berlin      created 2026-11-28T10:00
 //	malformed timeZone "Mars"..  suspended  immediate  deadline 1h  deleting
 //	no-cluster  unformed  hibernated  fenced  restored  finding  unchecked-data
-//	keep last=2 daily=7 failed=1 within=72h
+//	keep last=2 daily=7 failed=1 within=72h archive=168h
+//	kept 2026-11-28T10:00 last=9 the rules until that time
+//	delete-until TEXT            the user's order to delete at once
+//	released NAME...             marked backups that have lost the schedule's label
+//	deleting-job NAME...         a Job deletes those backups; then job-deleted NAME..., job-exempt NAME..., job-refused WORDS, job-outdated
+//	store-problem WORDS          no Job can delete from the store
 //	since 2026-11-28T10:00       the settings changed
 //	made 2026-11-28T03:00        the status records a slot
 //	last NAME                    the status names that backup
-//	backup NAME CREATED running|failed|missing|hash|restore [leaving=..] [retain] [outdated] [waiting=REASON] [stalled] [inherited] [adopted] [other-lineage]
+//	backup NAME CREATED running|failed|missing|hash|restore [leaving=..] [goes=..] [period=..] [retain]
+//	                             [outdated] [waiting=REASON] [stalled] [inherited] [adopted] [other-lineage]
 //	new-scope                    the last store check was for another store or timeline
 //	last-look-failed             the last store check failed
 //	former ID                    the store has backups of that unacknowledged lineage
@@ -74,7 +81,7 @@ func TestStories(t *testing.T) {
 			}
 			if s.SpecError.IsEmpty() {
 				s.Timing.Slots = mustParseCron(t, s.slots, s.zone)
-				s.Policy.Zone = s.Timing.Slots.Zone()
+				s.prune.Policy.Zone = s.Timing.Slots.Zone()
 			}
 			switch d.Cmd {
 			case "next":
@@ -88,9 +95,13 @@ func TestStories(t *testing.T) {
 	})
 }
 
+const storeURL = "s3://main"
+
 type story struct {
 	schedule.Observation
 	check       storecheck.Observation
+	prune       prune.Observation
+	store       prune.Store
 	t           *testing.T
 	slots, zone string
 	sources     []health.Source
@@ -136,7 +147,7 @@ func (s *story) applyInput(key, value string) {
 	case "restored":
 		s.Cluster.Restored = true
 	case "keep":
-		s.setPolicy(strings.Fields(value))
+		s.prune.Policy = s.parsePolicy(strings.Fields(value))
 	case "backup":
 		s.addBackup(strings.Fields(value))
 	case "looked":
@@ -178,7 +189,7 @@ func (s *story) applyInput(key, value string) {
 		name, blocker, _ := strings.Cut(value, " ")
 		s.sources = append(s.sources, health.Source{Name: name, Slots: mustParseCron(s.t, s.slots, ""), EffectiveSince: s.Created, Blocker: message.New(blocker)})
 	case "wanted":
-		s.BackupsInUse = append(s.BackupsInUse, value)
+		s.prune.InUse = append(s.prune.InUse, value)
 	case "drill":
 		name, failure, _ := strings.Cut(value, " ")
 		s.sources = append(s.sources, health.Source{Name: name, Slots: mustParseCron(s.t, s.slots, ""), EffectiveSince: s.Created, DrillFailure: message.New(failure)})
@@ -186,32 +197,48 @@ func (s *story) applyInput(key, value string) {
 		name, cause, _ := strings.Cut(value, " ")
 		s.sources = append(s.sources, health.Source{Name: name, IdleCause: cause})
 	default:
+		s.applyRetentionInput(key, value)
+	}
+}
+
+func (s *story) applyRetentionInput(key, value string) {
+	words := strings.Fields(value)
+	switch key {
+	case "kept":
+		s.prune.Change = &prune.Change{Until: mustParseTime(s.t, words[0]).Add(prune.GracePeriod), Former: s.parsePolicy(words[1:])}
+	case "delete-until":
+		s.prune.DeleteUntil = value
+	case "released":
+		s.prune.Released = words
+	case "store-problem":
+		s.store.Problem = message.New(value)
+	case "deleting-job":
+		s.store.Job = &prune.Job{Name: "nightly-prune", Backups: words}
+	case "job-deleted":
+		s.store.Job.Finished, s.store.Job.Deleted = true, words
+	case "job-exempt":
+		s.store.Job.Finished, s.store.Job.Exempt = true, words
+	case "job-refused":
+		s.store.Job.Finished, s.store.Job.Problem = true, message.New(value)
+	case "job-outdated":
+		s.store.Job.Outdated = true
+	default:
 		s.t.Fatalf("unknown line %q", key)
 	}
 }
 
-func (s *story) setPolicy(rules []string) {
+func (s *story) parsePolicy(rules []string) (p retention.Policy) {
+	counts := map[string]*int{"last": &p.KeepLast, "daily": &p.KeepDaily, "failed": &p.KeepFailed}
+	durations := map[string]*time.Duration{"within": &p.KeepWithin, "archive": &p.ArchiveFor}
 	for _, rule := range rules {
 		key, value, _ := strings.Cut(rule, "=")
-		n := 0
-		if key != "within" {
-			if _, err := fmt.Sscan(value, &n); err != nil {
-				s.t.Fatal(err)
-			}
-		}
-		switch key {
-		case "last":
-			s.Policy.KeepLast = n
-		case "daily":
-			s.Policy.KeepDaily = n
-		case "failed":
-			s.Policy.KeepFailed = n
-		case "within":
-			s.Policy.KeepWithin = mustParseDuration(s.t, value)
-		default:
-			s.t.Fatalf("unknown rule %q", rule)
+		if d := durations[key]; d != nil {
+			*d = mustParseDuration(s.t, value)
+		} else if _, err := fmt.Sscan(value, counts[key]); err != nil {
+			s.t.Fatal(err)
 		}
 	}
+	return p
 }
 
 func (s *story) setStoreCheck(words []string) {
@@ -235,7 +262,7 @@ func (s *story) setStoreCheck(words []string) {
 }
 
 func (s *story) addBackup(words []string) {
-	b := summary.Backup{StoreName: "main", Backup: retention.Backup{Name: words[0], Created: mustParseTime(s.t, words[1]), State: retention.Complete}}
+	b := summary.Backup{Store: storeURL, StoreName: "main", Backup: retention.Backup{Name: words[0], Created: mustParseTime(s.t, words[1]), State: retention.Complete}}
 	switch words[2] {
 	case "running":
 		b.State = retention.Running
@@ -251,6 +278,12 @@ func (s *story) addBackup(words []string) {
 	for _, word := range words[3:] {
 		if at, ok := strings.CutPrefix(word, "leaving="); ok {
 			b.DeletingSince = mustParseTime(s.t, at)
+		}
+		if at, ok := strings.CutPrefix(word, "goes="); ok {
+			b.DeletionTime = mustParseTime(s.t, at)
+		}
+		if period, ok := strings.CutPrefix(word, "period="); ok {
+			b.Period = period
 		}
 		if why, ok := strings.CutPrefix(word, "waiting="); ok {
 			b.WaitReason = why
@@ -290,7 +323,13 @@ func (s *story) newPlan(now time.Time) *Plan {
 	if isRecorded := check.Job != nil && check.Job.StartedAt.Equal(check.LastRecordedStart); isRecorded {
 		check.Job = nil
 	}
-	p := &Plan{Archive: &archive.Part{}, Schedule: &schedule.Part{Observation: s.Observation}, Check: &storecheck.Part{Observation: check}, Drill: &drill.Part{}}
+	s.store.URL = storeURL
+	s.prune.Schedule, s.prune.Stores, s.prune.ExpiresArchive = s.Schedule, []prune.Store{s.store}, true
+
+	p := &Plan{
+		Archive: &archive.Part{}, Schedule: &schedule.Part{Observation: s.Observation}, Prune: &prune.Part{Observation: s.prune},
+		Check: &storecheck.Part{Observation: check}, Drill: &drill.Part{},
+	}
 	p.Decide(now)
 	return p
 }
@@ -304,7 +343,7 @@ func (s *story) evaluateHealth(now time.Time) health.Health {
 		sources = nil
 	}
 	for i := range sources {
-		sources[i].StoreName = "main"
+		sources[i].Store, sources[i].StoreName = storeURL, "main"
 	}
 	h := health.Of(s.Backups, sources, s.Cluster, now)
 	if !h.OverdueAt.IsZero() {
@@ -328,6 +367,9 @@ func formatPlan(p *Plan) string {
 		return "nothing\n"
 	}
 	var out strings.Builder
+	if p.Prune.HasAction() {
+		fmt.Fprintln(&out, strings.TrimSpace(fmt.Sprintf("%s %v: %s", p.Prune.Decision.Action, p.Prune.Decision.Backups, cure.Format(p.Prune.Decision.Message))))
+	}
 	if check := p.Check.Decision; p.Check.HasAction() {
 		fmt.Fprintf(&out, "%s %s: %s\n", check.Action, check.Backup, cure.Format(check.Message))
 	}
@@ -342,6 +384,9 @@ func formatPlan(p *Plan) string {
 		fmt.Fprintf(&out, " after=%s", d.RequeueAfter)
 	}
 	fmt.Fprintf(&out, "\n    %s\n", cure.Format(d.Message))
+	if r := p.Prune.Report; r.Reason != "" {
+		fmt.Fprintf(&out, "%s\n    %s\n", r.Reason, cure.Format(r.Message))
+	}
 	return out.String()
 }
 

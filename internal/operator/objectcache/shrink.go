@@ -56,8 +56,13 @@ func shrinkPod(pod *corev1.Pod) {
 	}
 }
 
-// shrinkJob keeps the PVC of the store, and the containers whose arguments the operator reads: those of a store check name the
-// expected backups, and those of a move name the volumes. After a failure, it keeps all volumes and containers, from which the advice is built.
+// readContainers are the containers of Jobs whose arguments the operator reads. Those of a move name the volumes. The others name what
+// the Job's result is about.
+var readContainers = []string{
+	resource.ContainerSend, resource.ContainerStoreCheck, resource.ContainerPrune, resource.ContainerExempt, resource.ContainerConfirm,
+}
+
+// shrinkJob keeps the PVC of the store, and the readContainers. After a failure, it keeps all volumes and containers, from which the advice is built.
 func shrinkJob(job *batchv1.Job) {
 	spec := job.Spec.Template.Spec
 	hasFailed := job.Status.Failed > 0 || slices.ContainsFunc(job.Status.Conditions, func(c batchv1.JobCondition) bool { return c.Type == batchv1.JobFailed })
@@ -65,7 +70,7 @@ func shrinkJob(job *batchv1.Job) {
 	job.Spec.Template = corev1.PodTemplateSpec{Spec: corev1.PodSpec{
 		Volumes: slices.DeleteFunc(spec.Volumes, func(v corev1.Volume) bool { return !hasFailed && v.PersistentVolumeClaim == nil }),
 		Containers: slices.DeleteFunc(spec.Containers, func(c corev1.Container) bool {
-			return !hasFailed && c.Name != resource.ContainerStoreCheck && c.Name != resource.ContainerSend
+			return !hasFailed && !slices.Contains(readContainers, c.Name)
 		}),
 	}}
 }

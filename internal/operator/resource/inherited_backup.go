@@ -56,3 +56,21 @@ func FindJob(b *v1alpha1.EtcdBackup, in JobInputs) *batchv1.Job {
 	job.Spec.TTLSecondsAfterFinished = new(int32(findInterval.Seconds()))
 	return job
 }
+
+// ConfirmJobPrefix begins the name of each Job that confirms inherited backups.
+const ConfirmJobPrefix = "confirm-backups-"
+
+// ContainerConfirm is the name of the container of such a Job.
+const ContainerConfirm = "confirm"
+
+// ConfirmJobName returns the name of the Job that confirms b, together with the other backups that have its source, store and settings.
+func ConfirmJobName(b *v1alpha1.EtcdBackup) string {
+	return ConfirmJobPrefix + hashJSON([]any{b.Spec.SourceName(), b.Spec.StoreName, b.Spec.Job})[:12]
+}
+
+// ConfirmJob builds the Job that checks the claims of inherited backups. b is one of them, and owns the Job.
+func ConfirmJob(b *v1alpha1.EtcdBackup, claims []backupformat.Claim, in JobInputs) *batchv1.Job {
+	job := in.newJob(backupOwner(b), ConfirmJobName(b), b.Spec.Job, backupformat.Request{Timeout: findInterval, Confirm: &backupformat.Confirm{Claims: claims}})
+	job.Spec.TTLSecondsAfterFinished = new(int32(findInterval.Seconds()))
+	return job
+}

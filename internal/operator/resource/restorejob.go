@@ -21,7 +21,8 @@ const (
 	ContainerSend = "send"
 
 	componentRestore = "restore"
-	restoreDeadline  = 24 * time.Hour
+	// RestoreDeadline is the time limit of a Job that reads a backup.
+	RestoreDeadline = 24 * time.Hour
 
 	// VerificationMaxAge is how long a verified backup is assumed to still exist, since retention or a user may delete it.
 	// A restore that has waited longer verifies the backup again, but only once, because clocks may differ.
@@ -123,7 +124,7 @@ func restoreSelector(cluster string) map[string]string {
 func VerificationJob(r *v1alpha1.EtcdRestore, from RestoreFrom, in JobInputs) *batchv1.Job {
 	read := backupformat.Read{}
 	if from.Point != nil {
-		read.KeepFor = restoreDeadline / 2
+		read.KeepFor = RestoreDeadline / 2
 	} else if from.MayMerge() {
 		read.KeepFor = VerificationMaxAge
 	}
@@ -138,7 +139,7 @@ func PreviewJob(r *v1alpha1.EtcdRestore, from RestoreFrom, in JobInputs) *batchv
 func (in JobInputs) newReadJob(r *v1alpha1.EtcdRestore, name string, from RestoreFrom, read backupformat.Read) *batchv1.Job {
 	in.Store = from.Store
 	cluster, labels := r.Spec.ClusterName, map[string]string{labelComponent: "proof"}
-	request := backupformat.Request{Timeout: restoreDeadline, Selection: from.Selection, Read: &read}
+	request := backupformat.Request{Timeout: RestoreDeadline, Selection: from.Selection, Read: &read}
 	if read.KeepFor != 0 {
 		request.Cluster, labels = backupformat.Cluster{Namespace: r.Namespace, Name: cluster}, restoreSelector(cluster)
 	}
@@ -159,7 +160,7 @@ func SendOrder(c *v1alpha1.EtcdCluster, from RestoreFrom, volumeIDs map[etcd.Mem
 // reports. The Job's client certificate authorizes it only to send snapshots.
 func SendJob(c *v1alpha1.EtcdCluster, owner Object, from RestoreFrom, volumeIDs map[etcd.MemberName]string, in JobInputs) *batchv1.Job {
 	r := newSendRequest(c, volumeIDs)
-	r.Timeout, r.Selection, in.Store = restoreDeadline, from.Selection, from.Store
+	r.Timeout, r.Selection, in.Store = RestoreDeadline, from.Selection, from.Store
 	if _, isBootstrap := owner.(*v1alpha1.EtcdCluster); !isBootstrap {
 		return in.newSendJob(c, owner, v1alpha1.KindEtcdRestore, from.Job, r)
 	}

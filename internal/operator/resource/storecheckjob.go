@@ -44,6 +44,8 @@ type StoreCheckRequest struct {
 	Scope, RecoveryScope string
 	// ExpireArchive lets the Job delete the segments that are no longer needed.
 	ExpireArchive bool
+	// KeepArchiveFor is the age up to which segments are needed. It is zero without an archive.
+	KeepArchiveFor time.Duration
 }
 
 // StoreCheckJob builds the Job that deletes the leftovers of a schedule's failed backups from its store, and reports
@@ -53,10 +55,7 @@ func StoreCheckJob(s *v1alpha1.EtcdBackupSchedule, r StoreCheckRequest, in JobIn
 		Series: backupformat.Series(s.Namespace + "/" + s.Spec.SourceName() + "/" + r.NamePrefix), Expected: r.ExpectedBackups, CleanOlderThan: orphanMinAge,
 	}}
 	if r.ExpireArchive {
-		request.Check.ExpireArchiveOf = string(s.UID)
-		if a := s.EffectiveArchive(); a != nil && a.KeepFor != nil {
-			request.Check.KeepArchiveFor = a.KeepFor.Duration
-		}
+		request.Check.ExpireArchiveOf, request.Check.KeepArchiveFor = string(s.UID), r.KeepArchiveFor
 	}
 	if r.RecoveryScope != "" {
 		request.Selection = backuppod.SelectForBootstrap(r.Cluster)

@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/backups/archive"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/backups/drill"
+	"github.com/quorate/quorate/internal/operator/backups/prune"
 	"github.com/quorate/quorate/internal/operator/backups/schedule"
 	"github.com/quorate/quorate/internal/operator/backups/scope"
 	"github.com/quorate/quorate/internal/operator/backups/storecheck"
@@ -111,7 +112,8 @@ func TestScheduleHealthInTools(t *testing.T) {
 	} {
 		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Name: "nightly", Generation: 1}}
 		sc := &scope.Scope{Schedule: s}
-		v := view{Scope: sc, Archive: &archive.Part{}, Schedule: &schedule.Part{Scope: sc}, Check: &storecheck.Part{}, Drill: &drill.Part{Scope: sc}}
+		v := view{Scope: sc, Archive: &archive.Part{}, Schedule: &schedule.Part{Scope: sc}, Drill: &drill.Part{Scope: sc}}
+		v.Prune, v.Check = &prune.Part{}, &storecheck.Part{}
 		o := &v.Schedule.Observation
 		o.Cluster, o.Created, o.Timing = summary.Cluster{Found: true, Formed: true}, firstObserved.Time, timetable.Spec{Schedule: s.Name, Slots: slots}
 		c.change(&v)

@@ -67,7 +67,7 @@ func (s *Session) LoadConfig() error {
 	if s.RESTConfig, err = s.flags.ToRESTConfig(); err != nil {
 		return fmt.Errorf("read the kubeconfig: %w", err)
 	}
-	s.RESTConfig.QPS, s.RESTConfig.Burst = 50, 100 // Generous limits are safe for one interactive user.
+	s.RESTConfig.QPS, s.RESTConfig.Burst = 500, 1000 // Generous limits are safe for one interactive user.
 	s.RESTConfig.WarningHandler = rest.NoWarnings{}
 	if s.RESTConfig.Proxy == nil {
 		// This matches the default, but avoids http.ProxyFromEnvironment. That function caches the environment on its

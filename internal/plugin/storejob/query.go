@@ -40,6 +40,8 @@ type Jobs struct {
 	Session *session.Session
 	// Image is the value of --image.
 	Image string
+	// WithSummaries lets List return the summary of each manifest.
+	WithSummaries bool
 
 	mu      sync.Mutex
 	running []*queryJob
@@ -126,9 +128,12 @@ func (js *Jobs) List(ctx context.Context, s Settings, dirs []string, selection b
 	if err != nil {
 		return c, err
 	}
+
+	lister := *j.client
+	lister.WithSummaries = js.WithSummaries
 	for i := 0; i < len(dirs) && err == nil; i++ {
 		var entries []backupformat.CatalogEntry
-		entries, err = j.client.ReadCatalog(queryCtx, dirs[i])
+		entries, err = lister.ReadCatalog(queryCtx, dirs[i])
 		c.Entries = append(c.Entries, entries...)
 	}
 	if err == nil && !selection.IsEmpty() {

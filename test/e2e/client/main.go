@@ -40,6 +40,7 @@ func main() {
 	connections := flag.Int("connections", 1, "number of connections that steady writes through")
 	pause := flag.Duration("pause", 50*time.Millisecond, "pause between two writes of writer")
 	rate := flag.Int("rate", 1<<30, "bytes per second that relay forwards")
+	delay := flag.Duration("delay", 0, "latency that relay adds to each request")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
@@ -49,7 +50,7 @@ func main() {
 	}
 	var err error
 	if flag.NArg() == 3 && flag.Arg(0) == "relay" {
-		err = runRelay(ctx, flag.Arg(1), flag.Arg(2), *rate)
+		err = runRelay(ctx, flag.Arg(1), flag.Arg(2), relay.Link{BytesPerSecond: *rate, Delay: *delay})
 	} else {
 		err = r.run(ctx, flag.Args())
 	}
@@ -70,12 +71,12 @@ func runHostileMember() error {
 }
 
 // runRelay proxies connections until the context is canceled.
-func runRelay(ctx context.Context, listenAddress, target string, bytesPerSecond int) error {
+func runRelay(ctx context.Context, listenAddress, target string, link relay.Link) error {
 	listener, err := net.Listen("tcp", listenAddress)
 	if err != nil {
 		return err
 	}
-	return relay.Serve(ctx, listener, target, bytesPerSecond)
+	return relay.Serve(ctx, listener, target, link)
 }
 
 func loadTLSConfig(dir, serverName string) (*tls.Config, error) {

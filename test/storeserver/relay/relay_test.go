@@ -59,7 +59,7 @@ func startRelay(t *testing.T, target string, bytesPerSecond int) (string, func()
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	l, serveErr := listen(t), make(chan error, 1)
-	go func() { serveErr <- relay.Serve(ctx, l, target, bytesPerSecond) }()
+	go func() { serveErr <- relay.Serve(ctx, l, target, relay.Link{BytesPerSecond: bytesPerSecond}) }()
 	stop := func() {
 		cancel()
 		select {

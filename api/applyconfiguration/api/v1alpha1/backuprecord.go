@@ -12,6 +12,8 @@ type BackupRecordApplyConfiguration struct {
 	JobUID *string `json:"jobUID,omitempty"`
 	// True if a Job may have deleted part of the data.
 	MaybePartlyDeleted *bool `json:"maybePartlyDeleted,omitempty"`
+	// True if the store has the object that exempts this backup from retention.
+	Exempt *bool `json:"exempt,omitempty"`
 	// The pod settings that the backup's Job inherited from the EtcdCluster, without environment
 	// variables. Jobs use them after the EtcdCluster was deleted.
 	JobDefaults *PodTemplateApplyConfiguration `json:"jobDefaults,omitempty"`
@@ -36,6 +38,14 @@ func (b *BackupRecordApplyConfiguration) WithJobUID(value string) *BackupRecordA
 // If called multiple times, the MaybePartlyDeleted field is set to the value of the last call.
 func (b *BackupRecordApplyConfiguration) WithMaybePartlyDeleted(value bool) *BackupRecordApplyConfiguration {
 	b.MaybePartlyDeleted = &value
+	return b
+}
+
+// WithExempt sets the Exempt field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Exempt field is set to the value of the last call.
+func (b *BackupRecordApplyConfiguration) WithExempt(value bool) *BackupRecordApplyConfiguration {
+	b.Exempt = &value
 	return b
 }
 

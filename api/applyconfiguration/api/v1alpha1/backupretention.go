@@ -13,12 +13,15 @@ import (
 // Without rules, all backups are kept. The newest verified backup is always kept, and so
 // is the newest one verified by a restore. Retention only counts and deletes backups whose
 // label etcd.quorate.dev/schedule is the schedule's name. To keep a backup indefinitely,
-// remove that label.
+// remove that label. A backup that no rule keeps is deleted a day later, so that a running
+// restore can finish, and a change can be taken back.
 type BackupRetentionApplyConfiguration struct {
 	// Keep this many of the newest backups. Default: not set.
 	KeepLast *int32 `json:"keepLast,omitempty"`
 	// Keep backups that are at most this much older than the newest verified backup, such as
-	// 30d or 72h; between 1m and 87600h (ten years). Default: not set.
+	// 30d or 72h; between 1m and 87600h (ten years). The unit m means minutes. If this is the
+	// only rule, and shorter than the time between two backups, it is reported and ignored.
+	// Default: not set.
 	KeepWithin *apiv1alpha1.Duration `json:"keepWithin,omitempty"`
 	// Keep the last backup of each hour, for this many hours that have a backup. Default: not
 	// set.

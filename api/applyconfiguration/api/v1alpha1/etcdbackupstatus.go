@@ -43,6 +43,9 @@ type EtcdBackupStatusApplyConfiguration struct {
 	// Name of the EtcdBackupSchedule that made this backup. Unlike a label, the author of an
 	// EtcdBackup cannot set it.
 	ScheduleName *string `json:"scheduleName,omitempty"`
+	// When the retention of that schedule deletes this backup: a day after no rule kept it any more.
+	// Not set while a rule keeps it.
+	DeletionTime *metav1.Time `json:"deletionTime,omitempty"`
 	// URL of the data in the store.
 	Location *string `json:"location,omitempty"`
 	// Every write up to this revision is in the backup.
@@ -185,6 +188,14 @@ func (b *EtcdBackupStatusApplyConfiguration) WithStoreURL(value string) *EtcdBac
 // If called multiple times, the ScheduleName field is set to the value of the last call.
 func (b *EtcdBackupStatusApplyConfiguration) WithScheduleName(value string) *EtcdBackupStatusApplyConfiguration {
 	b.ScheduleName = &value
+	return b
+}
+
+// WithDeletionTime sets the DeletionTime field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the DeletionTime field is set to the value of the last call.
+func (b *EtcdBackupStatusApplyConfiguration) WithDeletionTime(value metav1.Time) *EtcdBackupStatusApplyConfiguration {
+	b.DeletionTime = &value
 	return b
 }
 

@@ -18,6 +18,8 @@ type ScheduleRecordApplyConfiguration struct {
 	LastStoreCheckJobUID *string `json:"lastStoreCheckJobUID,omitempty"`
 	// Whether that check has failed. It is then repeated sooner.
 	LastStoreCheckFailed *bool `json:"lastStoreCheckFailed,omitempty"`
+	// The state of retention. The condition RetentionApplied says what it deletes.
+	Retention *RetentionRecordApplyConfiguration `json:"retention,omitempty"`
 	// The inputs of the last backup. If the store or the timeline changes, the schedule makes a
 	// backup at once. After a failed backup, so does a change of the Secrets.
 	LastBackupInputs *InputHashesApplyConfiguration `json:"lastBackupInputs,omitempty"`
@@ -60,6 +62,14 @@ func (b *ScheduleRecordApplyConfiguration) WithLastStoreCheckJobUID(value string
 // If called multiple times, the LastStoreCheckFailed field is set to the value of the last call.
 func (b *ScheduleRecordApplyConfiguration) WithLastStoreCheckFailed(value bool) *ScheduleRecordApplyConfiguration {
 	b.LastStoreCheckFailed = &value
+	return b
+}
+
+// WithRetention sets the Retention field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Retention field is set to the value of the last call.
+func (b *ScheduleRecordApplyConfiguration) WithRetention(value *RetentionRecordApplyConfiguration) *ScheduleRecordApplyConfiguration {
+	b.Retention = value
 	return b
 }
 

@@ -26,6 +26,9 @@ func (s *Server) readCatalog(ctx context.Context, r query.Request[string]) ([]ba
 	entries, err := reader.Catalog(ctx, r.Query)
 	for i := range entries {
 		entries[i].SignatureUnchecked = keysErr != nil && len(reader.Trust.SignedBy) == 0
+		if !r.WithSummaries {
+			entries[i].Summary = ""
+		}
 	}
 	return entries, err
 }

@@ -1,6 +1,8 @@
 package backupplan
 
 import (
+	"time"
+
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/message"
@@ -17,6 +19,10 @@ const (
 	Start Action = "Start"
 	// Find creates the Job that looks for the backup in the store.
 	Find Action = "Find"
+	// Confirm creates the Job that confirms this inherited backup together with others.
+	Confirm Action = "Confirm"
+	// RetireConfirm deletes such a Job whose answers have all been used, so that the next can start.
+	RetireConfirm Action = "RetireConfirm"
 	// Stop deletes the Job that saves the backup.
 	Stop Action = "Stop"
 	// Erase creates the Job that deletes the data.
@@ -33,6 +39,8 @@ type Decision struct {
 	// Outcome is set when the backup has finished. Manifest is set only with OutcomeComplete.
 	Outcome  Outcome
 	Manifest *backupformat.Manifest
+	// RequeueAfter is set if the decision must be made again sooner than usual.
+	RequeueAfter time.Duration
 	// Warn is true if the state needs the user's attention.
 	Warn bool
 }

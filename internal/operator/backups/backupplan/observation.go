@@ -1,6 +1,8 @@
 package backupplan
 
 import (
+	"time"
+
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -55,6 +57,42 @@ type Inherited struct {
 	// AwaitsCluster is true for a short time if the EtcdCluster, whose settings the Job needs, is not restored yet.
 	AwaitsCluster bool
 	FindJob       Job
+	// Batch is nil if the backup needs a Job of its own, because it has no usable claim about its manifest.
+	Batch *Batch
+}
+
+// Batch is the state of the Job that confirms an inherited backup together with the others of its store.
+type Batch struct {
+	// Claimed is the manifest by the EtcdBackup's own account.
+	Claimed *backupformat.Manifest
+	Job     Job
+	// Answer is what a successful Job says about this backup.
+	Answer Answer
+	// AwaitsOthers is true while more EtcdBackups are being created, or others have not used the answers of the Job yet.
+	AwaitsOthers bool
+	// IsNew is true for a short time after the creation of the EtcdBackup, unless it has a status.
+	IsNew bool
+	// GatherFor is how much longer this EtcdBackup waits for a later one.
+	GatherFor time.Duration
+}
+
+// Answer is the result of a claim about a manifest.
+type Answer string
+
+// Values of Answer.
+const (
+	// NotAsked means that no successful Job has checked the claim.
+	NotAsked  Answer = ""
+	Confirmed Answer = "Confirmed"
+	Missing   Answer = "Missing"
+	// Differs means that the backup is not as claimed, or cannot be read.
+	Differs Answer = "Differs"
+)
+
+// UsesOthersJob reports whether the backup waits for a shared Job, or has its answer, and so creates none now.
+func (in *Inherited) UsesOthersJob() bool {
+	b := in.Batch
+	return b != nil && b.Answer != Differs && (b.Job.State != state.JobAbsent || b.AwaitsOthers)
 }
 
 // Outcome is the final result of a backup.

@@ -87,6 +87,8 @@ type Source struct {
 	// DrillFailure explains why the last drill failed. It is empty if it did not fail, or if no
 	// drill has run.
 	DrillFailure message.Message
+	// RetentionWarning explains what is wrong with its retention, or what that is about to delete. It may be empty.
+	RetentionWarning message.Message
 	// FormerLineages are the unacknowledged lineages in the store that the cluster does not continue, newest first.
 	FormerLineages []Lineage
 	// Acknowledged is spec.acknowledgedClusterIDs, and Excluded is spec.bootstrap.restore.exclude of the cluster.
@@ -173,10 +175,19 @@ func Of(backups []summary.Backup, sources []Source, cluster summary.Cluster, now
 			h.Message = message.Newf("The last drill of EtcdBackupSchedule %q failed", sources[i].Name).Join(sources[i].DrillFailure).Join(h.Message.AsNote())
 		}
 	}
+	return h.withWarnings(sources).withFormerLineages(sources)
+}
+
+// withWarnings adds the problems of schedules that do not affect the newest backup.
+func (h Health) withWarnings(sources []Source) Health {
 	if i := slices.IndexFunc(sources, func(s Source) bool { return s.UnreadableCount > 0 }); i >= 0 {
 		h.Message = h.Message.Join(DescribeUnreadable(sources[i].UnreadableCount).AsNote())
 	}
-	return h.withFormerLineages(sources)
+	if i := slices.IndexFunc(sources, func(s Source) bool { return !s.RetentionWarning.IsEmpty() }); i >= 0 {
+		warning := message.Newf("The retention of EtcdBackupSchedule %q needs attention", sources[i].Name).Join(sources[i].RetentionWarning)
+		h.Message = h.Message.Join(warning.AsNote())
+	}
+	return h
 }
 
 // describeBlocker explains why a schedule or a backup cannot proceed, or is empty. A stalled manual backup counts only

@@ -5,16 +5,13 @@ import (
 	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/operator/act"
-	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/backups/scope"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -39,7 +36,7 @@ func (p *Part) Act(ctx context.Context, a *act.Actor) (*scope.Event, error) {
 		if b == nil {
 			return nil, act.NotYetf("EtcdBackup %q was not observed", d.Backup)
 		}
-		if err := deleteBackup(ctx, a, b, d.ActionReason); client.IgnoreNotFound(err) != nil {
+		if err := a.Client.Delete(ctx, b, act.PreconditionsFor(b)); client.IgnoreNotFound(err) != nil {
 			return nil, fmt.Errorf("delete EtcdBackup %q: %w", d.Backup, err)
 		}
 	}
@@ -78,16 +75,4 @@ func (p *Part) createBackup(ctx context.Context, a *act.Actor, name string) erro
 		return fmt.Errorf("mark EtcdBackup %q: %w", name, err)
 	}
 	return nil
-}
-
-// deleteBackup requests the deletion of a backup's data, after which the EtcdBackup is deleted too. It deletes only
-// the object if the data is retained or if the template is outdated. Such a backup has no data, and its delete Job
-// would not start either.
-func deleteBackup(ctx context.Context, a *act.Actor, b *v1alpha1.EtcdBackup, why reason.Reason) error {
-	if resource.RetainsData(b) || why == reason.TemplateChanged {
-		return a.Client.Delete(ctx, b, act.PreconditionsFor(b))
-	}
-	annotated := b.DeepCopy()
-	metav1.SetMetaDataAnnotation(&annotated.ObjectMeta, v1alpha1.AnnotationDeleteData, backupplan.DeleteDataRequested)
-	return a.Patch(ctx, b, annotated)
 }

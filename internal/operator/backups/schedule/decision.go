@@ -16,7 +16,7 @@ const (
 	None Action = ""
 	// Make creates the EtcdBackup of a slot.
 	Make Action = "Make"
-	// Delete deletes an EtcdBackup that no rule keeps.
+	// Delete deletes an EtcdBackup that could not start, and so has no data.
 	Delete Action = "Delete"
 )
 

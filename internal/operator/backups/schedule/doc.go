@@ -1,3 +1,3 @@
-// Package schedule is the part of an EtcdBackupSchedule that creates its backups, and deletes those that have expired.
+// Package schedule is the part of an EtcdBackupSchedule that creates its backups.
 // Next is a pure function, and its stories are in ../testdata. Package timetable computes when a backup is due.
 package schedule

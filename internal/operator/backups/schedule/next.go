@@ -1,10 +1,7 @@
 package schedule
 
 import (
-	"fmt"
-	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/quorate/quorate/api/reason"
@@ -15,15 +12,14 @@ import (
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
-// Next returns the next action and the status of an EtcdBackupSchedule. It is a pure function. A due backup is created
-// before expired ones are deleted.
+// Next returns the next action and the status of an EtcdBackupSchedule. It is a pure function.
 func Next(o Observation, now time.Time) Decision {
 	if o.Pause() != summary.NotPaused {
 		return o.reportPause()
 	}
 
 	d := o.createIfDue(now)
-	if d.Action == Make && !o.CreateError.IsEmpty() { // Retention continues, because it may free the exhausted quota.
+	if d.Action == Make && !o.CreateError.IsEmpty() {
 		d = reportNotScheduled(reason.BackupRefused, o.CreateError.Note("Quorate tries again"))
 		d.RequeueAfter = time.Minute
 	}
@@ -33,11 +29,6 @@ func Next(o Observation, now time.Time) Decision {
 
 	if d.Action == None {
 		o.dropOutdated(&d)
-	}
-	if o.Cluster.IsUnchecked { // An old backup may turn out to be the only one with the newest data.
-		d.Message = d.Message.Note("Retention waits until the cluster's data is compared with its store")
-	} else if d.Action == None {
-		o.pruneExpired(&d, now)
 	}
 	return d
 }
@@ -132,62 +123,6 @@ func (o Observation) dropOutdated(d *Decision) {
 			d.ActionMessage = message.Newf("EtcdBackup %q is deleted: it could not begin, and spec.template or the store has changed since. It has no data.", b.Name)
 		}
 	}
-}
-
-// pruneExpired deletes the oldest backup that no rule keeps. Backups are deleted one at a time, because each deletion
-// runs a Job. A stuck deletion delays the next one only for summary.DeletionGracePeriod.
-func (o Observation) pruneExpired(d *Decision, now time.Time) {
-	var stuck []summary.Backup
-	for _, b := range o.Backups {
-		if b.IsDeletionActive(now) {
-			d.RequeueAfter = min(d.RequeueAfter, max(b.DeletingSince.Add(summary.DeletionGracePeriod).Sub(now), time.Second))
-			return
-		}
-		if !b.DeletingSince.IsZero() {
-			stuck = append(stuck, b)
-		}
-	}
-	if len(stuck) > 0 {
-		first := slices.MinFunc(stuck, func(a, b summary.Backup) int { return strings.Compare(a.Name, b.Name) })
-		d.Warn = true
-		d.Message = d.Message.Note(fmt.Sprintf("EtcdBackup %q is being deleted since %s, but its data is still there. See its condition DataDeleted",
-			first.Name, summary.FormatTime(first.DeletingSince)))
-	}
-	if len(stuck) > 1 {
-		d.Message = d.Message.Note(fmt.Sprintf("%d deletions are stuck in all", len(stuck)))
-	}
-	backups := o.excludeExempt(d)
-	candidates := make([]retention.Backup, 0, len(backups))
-	retainData := map[string]bool{}
-	for _, b := range backups {
-		candidates = append(candidates, b.Backup)
-		retainData[b.Name] = b.RetainData
-	}
-	if o.Archive.KeepBases {
-		o.Policy.ArchiveFor = math.MaxInt64
-	}
-	for _, v := range retention.Evaluate(candidates, o.Policy, now) {
-		if !v.Delete || slices.Contains(o.BackupsInUse, v.Backup.Name) {
-			continue
-		}
-		d.Action, d.Backup, d.ActionReason = Delete, v.Backup.Name, reason.Retention
-		d.ActionMessage = message.Newf("EtcdBackup %q is deleted: %s.", v.Backup.Name, v.Reason)
-		if retainData[v.Backup.Name] {
-			d.ActionMessage = d.ActionMessage.Note("Its whenExpired is Retain: the data stays in the store")
-		}
-	}
-}
-
-// excludeExempt returns the backups to which retention applies, and mentions the exempt ones in the message.
-func (o Observation) excludeExempt(d *Decision) []summary.Backup {
-	backups := summary.ExcludeDeleting(o.Backups)
-	total, canAdopt := len(backups), slices.ContainsFunc(backups, func(b summary.Backup) bool { return b.IsExempt() && !b.OtherLineage })
-	backups = slices.DeleteFunc(backups, summary.Backup.IsExempt)
-	if n := total - len(backups); n > 0 {
-		d.Message = d.Message.Note(fmt.Sprintf("Retention skips backups that are inherited or of another cluster (%d)", n)).
-			Advise(advice.AdoptBackups.Proven().If(canAdopt))
-	}
-	return backups
 }
 
 func reportNotScheduled(why reason.Reason, m message.Message) Decision {

@@ -13,7 +13,6 @@ import (
 // Observation is what decides about the next backup of a schedule.
 type Observation struct {
 	summary.Schedule
-	Policy retention.Policy
 	// EffectiveSince is when the current timing took effect.
 	EffectiveSince time.Time
 	// TakenSlots lists the slots whose names belong to EtcdBackups that the schedule has not made.
@@ -29,8 +28,6 @@ type Observation struct {
 	ClusterBackups []summary.Backup
 
 	Archive summary.ArchiveNeeds
-	// BackupsInUse names the backups that a restore, a drill or a disaster recovery needs. Retention does not delete them.
-	BackupsInUse []string
 	// CreateError is empty unless the API server just rejected the due EtcdBackup.
 	CreateError message.Message
 }

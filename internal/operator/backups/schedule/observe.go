@@ -14,7 +14,6 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/backup/retention"
 	"github.com/quorate/quorate/internal/operator/backups/scope"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -32,8 +31,8 @@ type Part struct {
 	timing timetable.ObservedSpec
 }
 
-// Observe returns the part for a schedule. archive is nil if the schedule has none.
-func Observe(ctx context.Context, o *observe.Observer, sc *scope.Scope, archive *v1alpha1.Archive) (_ *Part, err error) {
+// Observe returns the part for a schedule.
+func Observe(ctx context.Context, o *observe.Observer, sc *scope.Scope) (_ *Part, err error) {
 	s, p := sc.Schedule, &Part{Scope: sc}
 	recorded := ptr.Deref(s.Status.Record.ObservedSchedule, v1alpha1.ObservedSchedule{})
 	p.timing = scope.ObserveTiming(recorded, sc.Summary.Timing.Slots, s.Spec.Schedule+" "+s.Spec.TimeZone, s.Spec.Suspend, o.Now())
@@ -44,9 +43,6 @@ func Observe(ctx context.Context, o *observe.Observer, sc *scope.Scope, archive 
 		Inputs: sc.Inputs, LastInputs: s.Status.Record.LastBackupInputs,
 		IsFork: timeline != nil && timeline.ForkRevision > 0, ClusterBackups: sc.ClusterBackups,
 	}
-	if sc.Slots != nil {
-		p.Observation.Policy = retention.PolicyOf(s.Spec.Retention, archive, sc.Slots.Zone())
-	}
 
 	backups := slices.Clone(sc.Summary.Backups)
 	for i, b := range backups {
@@ -55,9 +51,7 @@ func Observe(ctx context.Context, o *observe.Observer, sc *scope.Scope, archive 
 		}
 	}
 	p.Observation.Backups = backups
-
-	p.Observation.BackupsInUse, err = sc.ListBackupsInUse(ctx, o)
-	return p, err
+	return p, nil
 }
 
 // isBackupOutdated reports whether a backup is blocked by its spec and has written no data, and the schedule's

@@ -20,7 +20,7 @@ import (
 
 // SummarizeBackup returns the facts about a backup that scheduling, retention and backup health need.
 func SummarizeBackup(b *v1alpha1.EtcdBackup, now time.Time) summary.Backup {
-	out := summary.Backup{RetainData: b.Spec.WhenExpired != v1alpha1.ExpiryDelete, Store: b.Status.StoreURL, StoreName: b.Status.StoreName}
+	out := summary.Backup{RetainData: !mayDeleteData(b), Store: b.Status.StoreURL, StoreName: b.Status.StoreName}
 	out.Name, out.Created, out.State = b.Name, b.CreationTimestamp.Time, retention.Running
 	if t := b.Status.StartTime; t != nil {
 		out.Created = t.Time
@@ -29,6 +29,11 @@ func SummarizeBackup(b *v1alpha1.EtcdBackup, now time.Time) summary.Backup {
 	out.Manual = b.Status.ScheduleName == "" && !out.Inherited
 	out.Period, out.Revision = b.Annotations[v1alpha1.AnnotationArchivePeriod], b.Status.Revision
 	out.Completed, out.DeletingSince = ptr.Deref(b.Status.CompletionTime, metav1.Time{}).Time, deletionStartTime(b, now)
+	out.DeletionTime = ptr.Deref(b.Status.DeletionTime, metav1.Time{}).Time
+	if b.Spec.External != nil { // Its cluster ID is all that tells whether the etcd was replaced.
+		out.Lineage = b.Status.ClusterID
+	}
+
 	switch observe.RecordedOutcome(b) {
 	case backupplan.OutcomeComplete:
 		out.State, out.Verified, out.Cluster = retention.Complete, retention.Verification(b.Status.Verified), b.Status.ClusterID
@@ -94,4 +99,19 @@ func backupWaitReason(b *v1alpha1.EtcdBackup) string {
 // NewBackupPrinter returns the printer for the conditions and the Events of an EtcdBackup.
 func NewBackupPrinter(b *v1alpha1.EtcdBackup) *diagnosis.Printer {
 	return diagnosis.NewPrinter(b.Namespace, b.Spec.SourceName(), b.Status.Diagnoses)
+}
+
+// mayDeleteData reports whether retention may delete the data of a backup with its object.
+func mayDeleteData(b *v1alpha1.EtcdBackup) bool {
+	ownsData := resource.BackupName(b).OwnerUID() == string(b.UID) || IsAdopted(b)
+	return ownsData && b.Status.StartTime != nil && !resource.RetainsData(b)
+}
+
+// IsReleased reports whether a schedule has made or adopted the backup, and a user has since exempted it by removing the label.
+func IsReleased(b *v1alpha1.EtcdBackup) bool {
+	label := b.Labels[v1alpha1.LabelSchedule]
+	if _, inherited := resource.InheritedBackup(b); inherited {
+		return IsAdopted(b) && label == ""
+	}
+	return b.Status.ScheduleName != "" && label != b.Status.ScheduleName
 }

@@ -64,7 +64,7 @@ func (p *Part) startJob(ctx context.Context, a *act.Actor) error {
 	sc := p.Scope
 	request := resource.StoreCheckRequest{
 		NamePrefix: timetable.NamePrefix(sc.Schedule.Name), ExpectedBackups: expectedBackupNames(sc),
-		Cluster: sc.Cluster, Scope: p.Inputs, RecoveryScope: p.recoveryInputs, ExpireArchive: p.expireArchive,
+		Cluster: sc.Cluster, Scope: p.Inputs, RecoveryScope: p.recoveryInputs, ExpireArchive: p.expireArchive, KeepArchiveFor: p.keepArchiveFor,
 	}
 	in := a.JobInputs(sc.Cluster, slices.Collect(maps.Values(sc.Backups))...)
 	in.Store = sc.Store.Spec
@@ -79,7 +79,8 @@ func expectedBackupNames(s *scope.Scope) []backupformat.Name {
 	var backups []*v1alpha1.EtcdBackup
 	for _, b := range s.Backups {
 		complete := meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
-		if complete && b.DeletionTimestamp == nil && b.Status.StoreURL == storeref.URL(s.Store) {
+		isLeaving := b.DeletionTimestamp != nil || b.Status.DeletionTime != nil
+		if complete && !isLeaving && b.Status.StoreURL == storeref.URL(s.Store) {
 			backups = append(backups, b)
 		}
 	}

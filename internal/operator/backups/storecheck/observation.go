@@ -20,7 +20,7 @@ type Observation struct {
 	HasArchive bool
 	// ChecksRecovery is true if the check also finds out what a disaster recovery would restore.
 	ChecksRecovery bool
-	// MustYield is true if the schedule is about to create or delete a backup.
+	// MustYield is true if the schedule is about to create a backup, or to drop one that could not start.
 	MustYield bool
 	// IsBusy is true if any backup of the cluster is being created or deleted, or a stranger's Job has the name of the check.
 	IsBusy bool

@@ -41,8 +41,9 @@ type Part struct {
 
 	// job is nil if no Job exists.
 	job *batchv1.Job
-	// expireArchive lets a new Job delete segments.
-	expireArchive bool
+	// expireArchive lets a new Job delete the segments that are older than keepArchiveFor.
+	expireArchive  bool
+	keepArchiveFor time.Duration
 }
 
 // Findings is the result of a Job, in the types of the status.
@@ -52,9 +53,9 @@ type Findings struct {
 	Recovery       *v1alpha1.RecoveryCheck
 }
 
-// Observe returns the part for a schedule. archive is nil if the schedule has none.
-func Observe(ctx context.Context, o *observe.Observer, sc *scope.Scope, archive *v1alpha1.Archive) (*Part, error) {
-	s, p := sc.Schedule, &Part{Scope: sc}
+// Observe returns the part for a schedule. keepArchiveFor is the age up to which segments are needed, or zero without an archive.
+func Observe(ctx context.Context, o *observe.Observer, sc *scope.Scope, keepArchiveFor time.Duration) (*Part, error) {
+	s, p := sc.Schedule, &Part{Scope: sc, keepArchiveFor: keepArchiveFor}
 	p.hashInputs()
 
 	job, jobStatus, err := o.ObserveJob(ctx, s, resource.StoreCheckJobName(s.Name))
@@ -63,7 +64,7 @@ func Observe(ctx context.Context, o *observe.Observer, sc *scope.Scope, archive 
 	}
 	isNameTaken := jobStatus.State != "" && job == nil
 	p.job, p.Observation = job, Observation{
-		Schedule: sc.Summary, HasArchive: archive != nil, ChecksRecovery: p.recoveryInputs != "", IsBusy: isNameTaken || len(sc.BusyBackups) > 0,
+		Schedule: sc.Summary, HasArchive: keepArchiveFor > 0, ChecksRecovery: p.recoveryInputs != "", IsBusy: isNameTaken || len(sc.BusyBackups) > 0,
 		LastRecordedStart: ptr.Deref(s.Status.LastStoreCheckTime, metav1.Time{}).Time,
 		LastFailed:        s.Status.Record.LastStoreCheckFailed, ScopeChanged: s.Status.Record.LastStoreCheckScope != p.Inputs,
 	}
@@ -85,7 +86,10 @@ func (p *Part) hashInputs() {
 		p.recoveryInputs = scope.RecoveryScope(sc.Cluster, sc.Store, newest != "")
 	}
 	pod := backuppod.Settings{Defaults: sc.JobDefaults, Job: sc.Schedule.Spec.Template.Job}.Pod(sc.Store.Spec)
-	p.Inputs = resource.Scope(sc.Store.Spec, sc.Inputs.Secrets, sc.ClusterID(), pod, p.recoveryInputs, newest)
+	p.Inputs = resource.Scope(sc.Store.Spec, sc.Inputs.Secrets, sc.ClusterID(), pod, p.recoveryInputs, newest,
+		sc.Schedule.Status.Record.Retention.LateReprieves,              // Such a backup may be gone.
+		sc.Schedule.Annotations[v1alpha1.AnnotationDeleteExpiredUntil], // The order covers segments too.
+	)
 }
 
 // observeJob describes a Job whose result is not in the status yet.
@@ -126,7 +130,7 @@ func (p *Part) readResult(found *Findings, r backupformat.CheckResult) {
 		switch b := p.Scope.Backups[name]; {
 		case !slices.Contains(r.Missing, i):
 			found.Present = append(found.Present, name)
-		case b != nil && b.Annotations[v1alpha1.AnnotationDeleteData] == "": // A backup may be deleted during the check.
+		case b != nil && b.Annotations[v1alpha1.AnnotationDeleteData] == "" && b.Status.DeletionTime == nil: // A backup may be deleted during the check.
 			found.Missing = append(found.Missing, name)
 		}
 	}

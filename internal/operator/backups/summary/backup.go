@@ -9,9 +9,8 @@ import (
 	"github.com/quorate/quorate/internal/lib/message"
 )
 
-// DeletionGracePeriod is how long the deletion of a backup's data may take before it is reported and retention
-// continues with the next backup.
-const DeletionGracePeriod = 10 * time.Minute
+// deletionGracePeriod is how long the deletion of a backup's data may hold up a check of the store.
+const deletionGracePeriod = 10 * time.Minute
 
 // Backup is one EtcdBackup. Created is when its data was read, or the creation time of the object if no data was read yet.
 type Backup struct {
@@ -20,7 +19,9 @@ type Backup struct {
 	Completed time.Time
 	// DeletingSince is when the deletion of the data or the object started, or zero.
 	DeletingSince time.Time
-	// RetainData is true if retention deletes only the object and leaves the data in the store.
+	// DeletionTime is when retention deletes the backup. It is zero unless the backup is marked as expired.
+	DeletionTime time.Time
+	// RetainData is true if retention deletes only the object: the data must stay, is not its own, or was never written.
 	RetainData bool
 	// Outdated is true if the backup was too late to start, or cannot start and the schedule's template has changed.
 	Outdated bool
@@ -55,7 +56,7 @@ func (b Backup) IsExempt() bool {
 // IsDeletionActive reports whether the backup's deletion has started and is not stuck. Under an object lock, a deletion
 // can be stuck for months.
 func (b Backup) IsDeletionActive(now time.Time) bool {
-	return !b.DeletingSince.IsZero() && now.Before(b.DeletingSince.Add(DeletionGracePeriod))
+	return !b.DeletingSince.IsZero() && now.Before(b.DeletingSince.Add(deletionGracePeriod))
 }
 
 // ExcludeDeleting returns the backups that are not being deleted.

@@ -72,7 +72,7 @@ func run(ctx context.Context, sess *session.Session, args []string, o options) e
 		fmt.Fprintf(sess.Out, "%s has no backup to adopt in the stores of its schedules.\n", c.Name)
 		return nil
 	}
-	description := fmt.Sprintf("Backups to adopt: %d. Retention then deletes %d, and more as new backups are made.\n"+
+	description := fmt.Sprintf("Backups to adopt: %d. Retention then deletes %d after a day, and more as new backups are made.\n"+
 		"Continue only if the cluster that made them no longer needs them.", adopted, deleted)
 	if proceed, err := sess.Confirm(ctx, o.confirmation, description); !proceed {
 		return err
@@ -91,7 +91,7 @@ func makePlans(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClust
 	if err != nil {
 		return nil, err
 	}
-	catalogs, jobs := map[string]storejob.Catalog{}, &storejob.Jobs{Session: sess, Image: o.image}
+	catalogs, jobs := map[string]storejob.Catalog{}, &storejob.Jobs{Session: sess, Image: o.image, WithSummaries: true}
 	defer jobs.Close()
 	for _, s := range inv.Schedules {
 		name := storeref.Name(s.Spec.StoreName, c)

@@ -27,7 +27,7 @@ var forkDays = map[etcd.ClusterID]int{0xc2: 5, 0xc3: 15}
 
 func newEntry(n int, id etcd.ClusterID) backupformat.CatalogEntry {
 	return backupformat.CatalogEntry{
-		Name: backupformat.Name(fmt.Sprintf("prod/demo/nightly-202603%02d0300.%036d", n, n)), CreatedAt: day(n), Timeline: id, SHA256: "ab",
+		Name: backupformat.Name(fmt.Sprintf("prod/demo/nightly-202603%02d0300.%036d", n, n)), CreatedAt: day(n), Timeline: id, SHA256: "ab", Summary: "{}",
 		Revision: timeline.MinRevision(day(forkDays[id]), 0) + int64(n), Signed: true, Verification: backupformat.VerificationHash,
 	}
 }
@@ -49,7 +49,7 @@ func newSession(t *testing.T, entries []backupformat.CatalogEntry, objects ...cl
 	}
 	s.Name, s.Spec.ClusterName, s.Spec.Retention = "nightly", "demo", &v1alpha1.BackupRetention{KeepLast: 3}
 	s.Spec.Template.WhenExpired, s.Spec.Template.Job.PriorityClassName = v1alpha1.ExpiryDelete, "low"
-	sess := plugintest.NewSession(t, func(api client.Client, o client.Object) {
+	sess := plugintest.NewSession(t, func(_ client.Client, o client.Object) {
 		b, ok := o.(*v1alpha1.EtcdBackup)
 		if !ok {
 			return
@@ -57,12 +57,12 @@ func newSession(t *testing.T, entries []backupformat.CatalogEntry, objects ...cl
 		if b.Spec.StoreName != "main" || b.Spec.Job.PriorityClassName != "low" || b.Spec.WhenExpired != v1alpha1.ExpiryDelete {
 			t.Errorf("the spec is %+v", b.Spec)
 		}
-		if pending := listDays(t, api, false); len(pending) > batchSize+len(objects) {
-			t.Errorf("too many Jobs run at once: %v", pending)
-		}
 		i := slices.IndexFunc(entries, func(e backupformat.CatalogEntry) bool {
 			return storedAs(e) == b.Annotations[v1alpha1.AnnotationStoredAs]
 		})
+		if b.Annotations[v1alpha1.AnnotationManifest] != string(entries[i].Summary) {
+			t.Errorf("%s would need a Job of its own: %v", b.Name, b.Annotations)
+		}
 		b.Status = newInherited(entries[i]).Status
 	}, append(objects, c, store, s)...)
 	(&plugintest.Catalogs{Entries: map[string][]backupformat.CatalogEntry{"main": slices.Clone(entries)}}).Serve(t, sess)
@@ -131,6 +131,15 @@ func TestAdoptLeavesOtherObjects(t *testing.T) {
 			requireAdopted(t, sess, "")
 		})
 	}
+}
+
+func TestAdoptSkipsExemptBackup(t *testing.T) {
+	entries := []backupformat.CatalogEntry{newEntry(14, 0xc2), newEntry(13, 0xc2)}
+	entries[1].Exempt = true
+	sess := newSession(t, entries)
+	plugintest.Must(t, run(t.Context(), sess, nil, confirmed))
+	plugintest.RequireOutput(t, sess, "130300 no - the store exempts it")
+	requireAdopted(t, sess, "14")
 }
 
 func TestAdoptStopsIfManifestChanges(t *testing.T) {

@@ -63,7 +63,7 @@ func (p *plan) decide(entries []backupformat.CatalogEntry, now time.Time) error 
 		p.adopted = append(p.adopted, e)
 		counted = append(counted, retention.Backup{ // The operator reads the time from a status, which has whole seconds.
 			Name: name, Created: e.CreatedAt.Truncate(time.Second), State: retention.Complete,
-			Verified: retention.Verification(e.Verification), Cluster: e.Timeline.String(),
+			Verified: retention.Verification(e.Verification), Cluster: e.Timeline.String(), Lineage: p.lineageOf(e.Timeline.String()),
 			Period: p.objectFor(name).Annotations[v1alpha1.AnnotationArchivePeriod],
 		})
 	}
@@ -83,17 +83,29 @@ func (p *plan) listCounted() (counted []retention.Backup) {
 		default:
 			counted = append(counted, retention.Backup{
 				Name: b.Name, Created: storejob.EntryOf(&b).CreatedAt, State: retention.Complete,
-				Verified: retention.Verification(b.Status.Verified), Cluster: b.Status.ClusterID, Period: b.Annotations[v1alpha1.AnnotationArchivePeriod],
+				Verified: retention.Verification(b.Status.Verified), Cluster: b.Status.ClusterID, Lineage: p.lineageOf(b.Status.ClusterID),
+				Period: b.Annotations[v1alpha1.AnnotationArchivePeriod],
 			})
 		}
 	}
 	return counted
 }
 
-// checkTrusted refuses a backup that may be forged, because it would displace real ones.
+// lineageOf returns retention.Backup.Lineage for a cluster ID. Of an EtcdCluster, only one lineage is counted.
+func (p *plan) lineageOf(clusterID string) string {
+	if p.schedule.Spec.External == nil {
+		return ""
+	}
+	return clusterID
+}
+
+// checkTrusted refuses a backup that is exempt, or that may be forged, because that would displace real ones.
 func (p *plan) checkTrusted(e backupformat.CatalogEntry) string {
 	if e.Problem != "" {
 		return "unreadable: " + string(e.Problem)
+	}
+	if e.Exempt {
+		return "the store exempts it from retention"
 	}
 	if missing := storejob.DescribeMissingProtection(p.store, e); missing != "" && !p.allowUnprotected {
 		return missing + "; if it is yours, add --allow-unprotected"

@@ -123,6 +123,9 @@ func (l listing) formatNotes(e backupformat.CatalogEntry) string {
 	if e.DivergedFrom != nil {
 		notes = append(notes, "other history")
 	}
+	if e.Exempt {
+		notes = append(notes, "exempt")
+	}
 	if e.WithoutQuorum {
 		notes = append(notes, "without quorum")
 	}
