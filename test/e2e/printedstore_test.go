@@ -73,7 +73,8 @@ func (i *incident) wrongCredentials() {
 // inheritedBackup lets a scheduled backup come back without its status and UID, as with Velero. Retention deletes it only after the advice.
 func (i *incident) inheritedBackup() {
 	i.startWithStore()
-	b := i.createBackup(recentRunNames("rare", 1)[0], "main", withScheduleLabel("rare")).waitForComplete()
+	runs := recentRunNames("rare", 2)
+	b := i.createBackup(runs[0], "main", withScheduleLabel("rare")).waitForComplete()
 	eventually(i.t, mediumTimeout, "the annotation has the checksum", func(context.Context) error {
 		if i.read(b.Name, b); !strings.HasSuffix(b.Annotations[v1alpha1.AnnotationStoredAs], b.Status.SHA256) {
 			return fmt.Errorf("the annotations are %v", b.Annotations)
@@ -82,7 +83,8 @@ func (i *incident) inheritedBackup() {
 	})
 	kubectl(i.t, "-n", i.namespace.name, "delete", "etcdbackup", b.Name)
 	i.create(&v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Name: b.Name, Labels: b.Labels, Annotations: b.Annotations}, Spec: b.Spec})
-	(&backup{i.namespace, b.Name}).waitForComplete()
+	b = (&backup{i.namespace, b.Name}).waitForComplete()
+	i.createPastRun("rare", runs[1], "main")
 	i.apply(scheduleManifest("retention: {keepLast: 1}"))
 	i.waitForBackupCure()
 	m := i.waitForAdviceIn(v1alpha1.KindEtcdBackupSchedule, "rare", v1alpha1.ConditionRetentionApplied, advice.AdoptBackups)
@@ -147,6 +149,12 @@ func (i *incident) declareCopy() {
 	i.apply(scheduleManifest())
 	first := i.waitForBackupAfter("rare", "").waitForComplete()
 	i.writeKeys("later", 3)
+	eventually(i.t, mediumTimeout, "the time for the bootstrap has passed", func(context.Context) error {
+		if remaining := time.Until(first.Status.CompletionTime.Add(time.Second)); remaining >= 0 {
+			return fmt.Errorf("%s remain", remaining)
+		}
+		return nil
+	})
 	i.backUp("newest")
 	i.leaveTimeInBootstrap(first)
 	declare := cure.Follow(i.t, advice.DeclareCopy).Reached(i.waitForBackupAdvice(advice.DeclareCopy))
