@@ -137,7 +137,8 @@ func WithExemption(b *v1alpha1.EtcdBackup, s v1alpha1.EtcdBackupStatus, d backup
 		meta.RemoveStatusCondition(&s.Conditions, v1alpha1.ConditionExempt)
 	} else {
 		status.SetCondition(&s.Conditions, metav1.Condition{
-			Type: v1alpha1.ConditionExempt, Status: status.ConditionStatus(d.Reason == reason.ExemptInStore), Reason: string(d.Reason), Message: printer.Print(d.Message),
+			Type: v1alpha1.ConditionExempt, Status: status.ConditionStatus(d.Reason == reason.ExemptInStore),
+			Reason: string(d.Reason), Message: printer.Print(d.Message),
 		}, b.Generation, now)
 	}
 	s.Diagnoses = printer.Diagnoses(s.Conditions)

@@ -163,7 +163,7 @@ func (s *story) applyInput(key, value string) {
 	case "taken":
 		s.TakenSlots = append(s.TakenSlots, mustParseTime(s.t, value))
 	case "no-store":
-		s.StoreProblem = &summary.Problem{reason.StoreNotFound, message.New(value)}
+		s.StoreProblem = &summary.Problem{Reason: reason.StoreNotFound, Message: message.New(value)}
 	case "recovery":
 		flags, problem, _ := strings.Cut(value, ": ")
 		has := func(flag string) bool { return strings.Contains(flags, flag) }
@@ -184,7 +184,7 @@ func (s *story) applyInput(key, value string) {
 		name, slots, _ := strings.Cut(value, " ")
 		s.sources = append(s.sources, health.Source{Name: name, Slots: mustParseCron(s.t, slots, ""), EffectiveSince: s.Created})
 	case "bad-secret":
-		s.TemplateProblem = &summary.Problem{reason.SecretInvalid, message.New(value)}
+		s.TemplateProblem = &summary.Problem{Reason: reason.SecretInvalid, Message: message.New(value)}
 	case "blocked":
 		name, blocker, _ := strings.Cut(value, " ")
 		s.sources = append(s.sources, health.Source{Name: name, Slots: mustParseCron(s.t, s.slots, ""), EffectiveSince: s.Created, Blocker: message.New(blocker)})
@@ -192,7 +192,9 @@ func (s *story) applyInput(key, value string) {
 		s.prune.InUse = append(s.prune.InUse, value)
 	case "drill":
 		name, failure, _ := strings.Cut(value, " ")
-		s.sources = append(s.sources, health.Source{Name: name, Slots: mustParseCron(s.t, s.slots, ""), EffectiveSince: s.Created, DrillFailure: message.New(failure)})
+		s.sources = append(s.sources, health.Source{
+			Name: name, Slots: mustParseCron(s.t, s.slots, ""), EffectiveSince: s.Created, DrillFailure: message.New(failure),
+		})
 	case "idle":
 		name, cause, _ := strings.Cut(value, " ")
 		s.sources = append(s.sources, health.Source{Name: name, IdleCause: cause})
@@ -262,7 +264,8 @@ func (s *story) setStoreCheck(words []string) {
 }
 
 func (s *story) addBackup(words []string) {
-	b := summary.Backup{Store: storeURL, StoreName: "main", Backup: retention.Backup{Name: words[0], Created: mustParseTime(s.t, words[1]), State: retention.Complete}}
+	b := summary.Backup{Store: storeURL, StoreName: "main"}
+	b.Name, b.Created, b.State = words[0], mustParseTime(s.t, words[1]), retention.Complete
 	switch words[2] {
 	case "running":
 		b.State = retention.Running

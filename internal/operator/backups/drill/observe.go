@@ -132,7 +132,9 @@ func parseDrillSlots(s *v1alpha1.EtcdBackupSchedule) (timetable.Slots, error) {
 }
 
 // listDrillClusters returns the schedule's drill clusters, and the other clusters that may occupy its names.
-func listDrillClusters(ctx context.Context, o *observe.Observer, s *v1alpha1.EtcdBackupSchedule) (owned []*v1alpha1.EtcdCluster, otherNames []string, err error) {
+func listDrillClusters(
+	ctx context.Context, o *observe.Observer, s *v1alpha1.EtcdBackupSchedule,
+) (owned []*v1alpha1.EtcdCluster, otherNames []string, err error) {
 	if s.Spec.Drill == nil && s.Status.Record.ObservedDrillSchedule == nil && s.Status.Drill == nil {
 		return nil, nil, nil // The schedule has never run a drill.
 	}
