@@ -50,10 +50,8 @@ func (s *scheduleFixture) wait(d time.Duration) {
 func (s *scheduleFixture) deleteExpiredNow() {
 	s.t.Helper()
 	for _, a := range s.scheduleMessage(v1alpha1.ConditionRetentionApplied).Advice {
-		if _, until, ok := strings.Cut(a.Command, v1alpha1.AnnotationDeleteExpiredUntil+"="); ok {
-			s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) {
-				metav1.SetMetaDataAnnotation(&s.ObjectMeta, v1alpha1.AnnotationDeleteExpiredUntil, until)
-			})
+		if a.Name == advice.DeleteExpiredNow.Name {
+			runCommand(s.t, a.Command)
 			s.settleSchedule()
 			return
 		}
@@ -154,7 +152,8 @@ func TestTightenedRetentionWaits(t *testing.T) {
 
 	s.setRetention(v1alpha1.BackupRetention{KeepLast: 1})
 	hurry := cure.Follow(t, advice.DeleteExpiredNow).Reached(s.scheduleMessage(v1alpha1.ConditionRetentionApplied))
-	s.deleteExpiredNow()
+	runCommand(t, hurry.Command())
+	s.settleSchedule()
 	s.wantPruneJob(names[:3]...)
 	s.finishPruneJob(0b111, 0, "")
 	s.wantBackups(names[3])
@@ -187,7 +186,7 @@ func TestKeepWithinTooShort(t *testing.T) {
 	s.wantBackups(names...)
 
 	correct := cure.Follow(t, advice.CorrectKeepWithin).Reached(s.scheduleMessage(v1alpha1.ConditionScheduled))
-	s.setRetention(v1alpha1.BackupRetention{KeepWithin: &v1alpha1.Duration{Duration: 5 * 365 * 24 * time.Hour}})
+	runCommand(t, correct.Command("DURATION", "1825d")) // more than the four years between two runs
 	correct.Cured(s.scheduleReason(v1alpha1.ConditionScheduled))
 }
 

@@ -38,7 +38,7 @@ type operation struct {
 // run carries out a request, and writes its result as the termination message and as one log line. It returns the exit code: 0 for
 // success, 2 without a request, backupformat.ExitRefused if a retry would fail in the same way, and 1 for any other failure.
 func run(ctx context.Context, args []string, stderr io.Writer) int {
-	if len(args) == 0 {
+	if len(args) == 0 || len(args) > 1 && !strings.HasPrefix(args[0], "{") {
 		fmt.Fprintln(stderr, "usage: backup REQUEST\nThe operator and the kubectl plugin run this program in Jobs, and pass the request as JSON.")
 		return 2
 	}

@@ -124,7 +124,8 @@ func TestDelete(t *testing.T) {
 	source, st := newThreeMemberCluster(), newStore(t)
 	options := DeleteOptions{Name: "b1.u1", UID: "u1"}
 	errKilled := errors.New("killed")
-	for killAfter := range 6 {
+	const objects = 6 // the manifest, four forms of data, and the exemption
+	for killAfter := range objects + 1 {
 		mustSave(t, source, st, newSaveOptions(options.Name))
 		calls := 0
 		err := Delete(t.Context(), &faultyStore{Store: st, beforeWrite: func(string, string) error {
@@ -133,7 +134,7 @@ func TestDelete(t *testing.T) {
 			}
 			return nil
 		}}, options)
-		if killAfter < 5 && !errors.Is(err, errKilled) || killAfter == 5 && err != nil {
+		if killAfter < objects && !errors.Is(err, errKilled) || killAfter == objects && err != nil {
 			t.Errorf("killed after %d calls: %v", killAfter, err)
 		}
 		if _, err := ReadManifest(t.Context(), st, options.Name); err == nil {

@@ -31,7 +31,7 @@ type lockedStore struct {
 
 func (s lockedStore) Delete(ctx context.Context, key string) error {
 	if strings.HasPrefix(key, string(s.locked)) {
-		return &store.Error{Reason: backupformat.AccessDenied}
+		return &store.Error{Reason: backupformat.AccessDenied, Message: "the object is locked"}
 	}
 	return s.Store.Delete(ctx, key)
 }

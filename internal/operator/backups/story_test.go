@@ -379,6 +379,9 @@ func formatPlan(p *Plan) string {
 	if p.Schedule.HasAction() {
 		fmt.Fprintf(&out, "%s %s: %s\n", d.Action, d.Backup, cure.Format(d.ActionMessage))
 	}
+	if r := p.Prune.Report; r.Reason != "" {
+		fmt.Fprintf(&out, "%s\n    %s\n", r.Reason, cure.Format(r.Message))
+	}
 	fmt.Fprintf(&out, "Scheduled=%v %s", d.Scheduled, d.Reason)
 	if d.Warn {
 		out.WriteString(" warning")
@@ -387,9 +390,6 @@ func formatPlan(p *Plan) string {
 		fmt.Fprintf(&out, " after=%s", d.RequeueAfter)
 	}
 	fmt.Fprintf(&out, "\n    %s\n", cure.Format(d.Message))
-	if r := p.Prune.Report; r.Reason != "" {
-		fmt.Fprintf(&out, "%s\n    %s\n", r.Reason, cure.Format(r.Message))
-	}
 	return out.String()
 }
 
