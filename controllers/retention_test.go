@@ -133,7 +133,7 @@ func TestTightenedRetentionWaits(t *testing.T) {
 
 	s.setRetention(v1alpha1.BackupRetention{KeepLast: 1})
 	deadline := s.now.Add(24 * time.Hour).UTC().Format(time.RFC3339)
-	what := fmt.Sprintf("3 EtcdBackups (%q to %q) at %s", names[0], names[2], deadline)
+	what := fmt.Sprintf("3 EtcdBackups (%q to %q). That begins at %s", names[0], names[2], deadline)
 	s.wantScheduleCondition(v1alpha1.ConditionRetentionApplied, metav1.ConditionFalse, "MassDeletionPending", what)
 	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "MassDeletionPending", what)
 	s.wantWarning("MassDeletionPending", what)
@@ -141,6 +141,13 @@ func TestTightenedRetentionWaits(t *testing.T) {
 		t.Errorf("the cluster reports %q, %v", h.Message, err)
 	}
 	s.wantSteadyState()
+
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Suspend = true })
+	s.wait(48 * time.Hour)
+	s.wantMarked()
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Suspend = false })
+	s.settleSchedule()
+	s.wantWarning("MassDeletionPending", s.now.Add(24*time.Hour).UTC().Format(time.RFC3339))
 
 	takeBack := cure.Follow(t, advice.RestoreRetention).Reached(s.scheduleMessage(v1alpha1.ConditionRetentionApplied))
 	s.wait(23 * time.Hour)

@@ -25,6 +25,7 @@ import (
 // +kubebuilder:printcolumn:name=Store,type=string,priority=1,JSONPath=`.status.storeName`,description="The EtcdBackupStore with the data."
 // +kubebuilder:printcolumn:name=Timeline,type=string,priority=1,JSONPath=`.status.clusterID`,description="The timeline of the data."
 // +kubebuilder:printcolumn:name=Started,type=date,priority=1,JSONPath=`.status.startTime`,description="Age of the data."
+// +kubebuilder:printcolumn:name=Deletion,type=string,priority=1,JSONPath=`.status.deletionTime`,description="When retention deletes this expired backup, in UTC."
 // +kubebuilder:printcolumn:name=Age,type=date,JSONPath=`.metadata.creationTimestamp`,description="Time since the object was created."
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 52",fieldPath=".metadata",reason=FieldValueInvalid,message="metadata.name must be at most 52 characters, because Jobs are named after it; choose a shorter name"
 // +kubebuilder:validation:XValidation:rule="!self.metadata.name.contains('.')",fieldPath=".metadata",reason=FieldValueInvalid,message="metadata.name must not contain dots, because pods are named after it; use dashes"

@@ -83,7 +83,7 @@ type RetentionRecord struct {
 	// +optional
 	FormerRules *RetentionRules `json:"formerRules,omitempty"`
 
-	// When the former rules stop protecting what they kept: a day after the last change.
+	// When the former rules are forgotten: a day after the last change.
 	// +optional
 	FormerUntil *metav1.Time `json:"formerUntil,omitempty"`
 

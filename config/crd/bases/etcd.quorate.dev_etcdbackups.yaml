@@ -61,6 +61,11 @@ spec:
       name: Started
       priority: 1
       type: date
+    - description: When retention deletes this expired backup, in UTC.
+      jsonPath: .status.deletionTime
+      name: Deletion
+      priority: 1
+      type: string
     - description: Time since the object was created.
       jsonPath: .metadata.creationTimestamp
       name: Age

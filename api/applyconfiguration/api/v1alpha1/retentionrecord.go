@@ -15,7 +15,7 @@ type RetentionRecordApplyConfiguration struct {
 	Rules *RetentionRulesApplyConfiguration `json:"rules,omitempty"`
 	// The rules from before a recent change.
 	FormerRules *RetentionRulesApplyConfiguration `json:"formerRules,omitempty"`
-	// When the former rules stop protecting what they kept: a day after the last change.
+	// When the former rules are forgotten: a day after the last change.
 	FormerUntil *v1.Time `json:"formerUntil,omitempty"`
 	// How often a backup was kept after its deletion was due. Each time, the store is checked again.
 	LateReprieves *int64 `json:"lateReprieves,omitempty"`

@@ -21,25 +21,32 @@ type expiry struct {
 }
 
 // judgeExpiry is the only place that decides whether a backup may be deleted.
-func (o Observation) judgeExpiry(now time.Time) (e expiry) {
-	if o.isPaused() {
-		return e
+func (o Observation) judgeExpiry(now time.Time) expiry {
+	switch {
+	case o.Pause() == summary.Suspended: // A user who is unsure suspends the schedule. Resuming it then starts a new GracePeriod.
+		return expiry{reprieved: filter(o.Backups, isMarked)}
+	case o.isPaused(): // Such a pause may recur every day, so the marks stay.
+		return expiry{expired: o.divide(now).expired}
 	}
+	return o.divide(now)
+}
 
+func isMarked(b summary.Backup) bool { return !b.DeletionTime.IsZero() }
+
+func (o Observation) divide(now time.Time) (e expiry) {
 	isExpired, horizon := o.findExpired(o.Policy, now), o.horizon(now)
 	backups := summary.ExcludeDeleting(o.Backups)
 	slices.SortFunc(backups, func(a, b summary.Backup) int {
 		return cmp.Or(a.Created.Compare(b.Created), cmp.Compare(a.Name, b.Name))
 	})
 	for _, b := range backups {
-		isMarked := !b.DeletionTime.IsZero()
 		switch {
-		case !isExpired[b.Name] && isMarked:
+		case !isExpired[b.Name] && isMarked(b):
 			e.reprieved = append(e.reprieved, b)
 		case !isExpired[b.Name]:
 		case b.State == retention.Failed: // Nothing can be restored from it, so it needs no grace.
 			e.due = append(e.due, b)
-		case !isMarked:
+		case !isMarked(b):
 			e.expired, e.unmarked = append(e.expired, b), append(e.unmarked, b)
 		case b.DeletionTime.After(horizon), slices.Contains(o.InUse, b.Name):
 			e.expired = append(e.expired, b)

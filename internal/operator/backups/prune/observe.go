@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/backups/scope"
+	"github.com/quorate/quorate/internal/operator/backups/summary"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -82,15 +83,16 @@ func (p *Part) observeRules(rules v1alpha1.RetentionRules, now time.Time) {
 		zone = p.Scope.Slots.Zone()
 	}
 
-	recorded := p.Scope.Schedule.Status.Record.Retention
-	present := recordRules(recorded, rules, now)
-	if p.record = present; obs.isPaused() {
-		p.record = recorded
+	switch p.record = p.Scope.Schedule.Status.Record.Retention; {
+	case !obs.isPaused():
+		p.record = recordRules(p.record, rules, now)
+	case obs.Pause() == summary.Suspended && p.record.FormerRules != nil: // The change is noticed again when the schedule resumes.
+		p.record.Rules, p.record.FormerRules, p.record.FormerUntil = p.record.FormerRules, nil, nil
 	}
 
 	obs.Policy = policyOf(rules, zone)
-	if present.FormerRules != nil && present.FormerUntil != nil {
-		obs.Change = &Change{Former: policyOf(*present.FormerRules, zone), Until: present.FormerUntil.Time}
+	if r := p.record; r.FormerRules != nil && r.FormerUntil != nil {
+		obs.Change = &Change{Former: policyOf(*r.FormerRules, zone), Until: r.FormerUntil.Time}
 	}
 }
 

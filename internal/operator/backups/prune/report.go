@@ -63,43 +63,8 @@ func (p planner) findWarning() Report {
 	return Report{}
 }
 
-// describeMassDeletion is empty unless a recent change removes more than half of the backups, or of the archive, that the former rules keep.
-func (p planner) describeMassDeletion() (m message.Message) {
-	change := p.recentChange(p.now)
-	if change == nil || p.isPaused() {
-		return m
-	}
-
-	wasExpired := p.findExpired(change.Former, p.now)
-	wasKept := func(b summary.Backup) bool {
-		return b.State == retention.Complete && !b.IsExempt() && !wasExpired[b.Name]
-	}
-	kept, lost := filter(summary.ExcludeDeleting(p.Backups), wasKept), filter(p.expired, wasKept)
-	if 2*len(lost) > len(kept) {
-		m = message.Newf("The changed rules keep only %d of %d backups. Retention deletes %s at %s",
-			len(kept)-len(lost), len(kept), describeBackups(namesOf(lost)), summary.FormatTime(change.Until))
-	}
-
-	if keepFor := p.Policy.ArchiveFor; p.ExpiresArchive && keepFor > 0 && 2*keepFor < p.measureArchive(change) {
-		m = m.Join(message.Newf("The changed spec.archive.keepFor gives up more than half of the archive. From %s, no moment that is older than %s can be restored",
-			summary.FormatTime(change.Until), retention.FormatDuration(keepFor)))
-	}
-
-	if m.IsEmpty() {
-		return m
-	}
-	return m.Advise(advice.RestoreRetention.With("schedule", p.Timing.Schedule), p.adviseDeletion())
-}
-
-// measureArchive returns how far back the archive reached when the rules changed.
-func (p planner) measureArchive(change *Change) (span time.Duration) {
-	changedAt := change.Until.Add(-GracePeriod)
-	for _, b := range p.Backups {
-		if b.Period != "" && b.IsVerified() {
-			span = max(span, changedAt.Sub(b.Created))
-		}
-	}
-	return min(span, change.Former.ArchiveFor)
+func findFirstDeletion(marked []summary.Backup) time.Time {
+	return slices.MinFunc(marked, func(a, b summary.Backup) int { return a.DeletionTime.Compare(b.DeletionTime) }).DeletionTime
 }
 
 // describeBlockedDeletion explains why due backups stay in a store, or is empty.
@@ -116,19 +81,23 @@ func (p planner) describeBlockedDeletion() message.Message {
 	return message.Message{}
 }
 
-func (p planner) describeExpired() message.Message {
-	marked := filter(p.expired, func(b summary.Backup) bool { return !b.DeletionTime.IsZero() })
+func (p planner) describeExpired() (m message.Message) {
 	switch {
 	case p.Pause() != summary.NotPaused:
-		return message.New("Retention is paused with the schedule")
+		m = message.New("Retention is paused with the schedule")
 	case p.Cluster.IsUnchecked:
-		return message.New("Retention waits until the cluster's data is compared with its store")
-	case len(marked) == 0:
-		return message.New("No backup has expired")
+		m = message.New("Retention waits until the cluster's data is compared with its store")
 	}
 
-	first := slices.MinFunc(marked, func(a, b summary.Backup) int { return a.DeletionTime.Compare(b.DeletionTime) })
-	m := message.Newf("No rule keeps %s. The next deletion is at %s", describeBackups(namesOf(marked)), summary.FormatTime(first.DeletionTime))
+	marked := filter(p.expired, isMarked)
+	switch {
+	case len(marked) == 0 && m.IsEmpty():
+		return message.New("No backup has expired")
+	case len(marked) == 0:
+		return m
+	}
+
+	m = m.Note("No rule keeps "+describeBackups(namesOf(marked)), "The first deletion is due at "+summary.FormatTime(findFirstDeletion(marked)))
 	if inUse := filter(marked, func(b summary.Backup) bool { return slices.Contains(p.InUse, b.Name) }); len(inUse) > 0 {
 		m = m.Note(fmt.Sprintf("That of %s waits while a restore or a recovery needs the data", describeBackups(namesOf(inUse))))
 	}
@@ -144,7 +113,8 @@ func (p planner) adviseDeletion() advice.Advice {
 	for _, b := range p.expired {
 		until = summary.Later(until, b.DeletionTime)
 	}
-	return advice.DeleteExpiredNow.With("schedule", p.Timing.Schedule, "time", summary.FormatTime(until)).Proven().If(until.After(p.horizon(p.now)))
+	return advice.DeleteExpiredNow.With("schedule", p.Timing.Schedule, "time", summary.FormatTime(until)).Proven().
+		If(until.After(p.horizon(p.now)) && !p.isPaused())
 }
 
 // describeSkipped mentions the backups that retention neither counts nor deletes.

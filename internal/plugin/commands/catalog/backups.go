@@ -89,7 +89,7 @@ func run(ctx context.Context, sess *session.Session, o options) error {
 	}
 	defer inv.PrintOtherStores(sess, source, store.Name)
 	c := cmp.Or(inv.Cluster(source), &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: sess.Namespace, Name: source}})
-	l := listing{store: store, dirs: inv.Directories(o.cluster, store), timeline: c.Status.ClusterID}
+	l := listing{store: store, dirs: inv.Directories(o.cluster, store), timeline: c.Status.ClusterID, deletionTimes: listDeletionTimes(inv, store)}
 	if o.all {
 		l.dirs = []string{""}
 	}

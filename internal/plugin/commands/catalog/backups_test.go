@@ -12,6 +12,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -275,4 +276,14 @@ func TestRecoveryOfTwoHistories(t *testing.T) {
 	sess, _ := newSession(t, backupformat.Result{Check: backupformat.CheckResult{Recovery: recovery}}, plugintest.NewStore("main"))
 	plugintest.Must(t, run(t.Context(), sess, options{cluster: "demo", timeout: time.Minute}))
 	plugintest.RequireOutput(t, sess, "etcdcluster.etcd.quorate.dev demo ", `"at":"2026-11-28T03:00:02Z"`, `"storedName":"newest.u3"`)
+}
+
+func TestListShowsExpiredBackup(t *testing.T) {
+	b := plugintest.NewBackup("main", entries[0].Name)
+	b.Spec.WhenExpired, b.Status.DeletionTime = v1alpha1.ExpiryDelete, new(metav1.Date(2026, 11, 29, 4, 0, 0, 0, time.UTC))
+	sess, catalogs := newSession(t, backupformat.Result{}, plugintest.NewStore("main"), b)
+	catalogs.Entries["main"] = entries[:1]
+
+	plugintest.Must(t, run(t.Context(), sess, options{timeout: time.Minute}))
+	plugintest.RequireOutput(t, sess, "expired, deleted at 2026-11-29T04:00:00Z")
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/units"
 	"github.com/quorate/quorate/internal/plugin/output"
@@ -27,12 +28,25 @@ type listing struct {
 	storejob.Catalog
 	store *v1alpha1.EtcdBackupStore
 	dirs  []string
+	// deletionTimes has the backups that a schedule of this namespace is going to delete.
+	deletionTimes map[backupformat.Name]time.Time
 	// timeline is the ID of the cluster's timeline, or empty.
 	timeline string
 	// selector begins the sentence about the recovery. It is empty if no cluster is known.
 	selector string
 	// withoutBackup ends that sentence if the cluster's bootstrap reads this store, and finds nothing.
 	withoutBackup string
+}
+
+func listDeletionTimes(inv *storejob.Inventory, store *v1alpha1.EtcdBackupStore) map[backupformat.Name]time.Time {
+	times := map[backupformat.Name]time.Time{}
+	for i := range inv.Backups {
+		b := &inv.Backups[i]
+		if at := b.Status.DeletionTime; at != nil && b.Spec.WhenExpired == v1alpha1.ExpiryDelete && b.Status.StoreURL == storeref.URL(store) {
+			times[storejob.EntryOf(b).Name] = at.Time
+		}
+	}
+	return times
 }
 
 // item is one backup in the output for scripts.
@@ -122,6 +136,9 @@ func (l listing) formatNotes(e backupformat.CatalogEntry) string {
 	}
 	if e.DivergedFrom != nil {
 		notes = append(notes, "other history")
+	}
+	if at, ok := l.deletionTimes[e.Name]; ok {
+		notes = append(notes, "expired, deleted at "+at.UTC().Format(time.RFC3339))
 	}
 	if e.Exempt {
 		notes = append(notes, "exempt")
