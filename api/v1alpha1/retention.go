@@ -98,7 +98,8 @@ type RetentionRules struct {
 	// +optional
 	Backups BackupRetention `json:"backups,omitzero"`
 
-	// How far back the archive reaches, in seconds. Not set without an archive.
-	// +optional
-	ArchiveSeconds int64 `json:"archiveSeconds,omitempty"`
+	// How far back the archive reaches, in seconds. Zero without an archive. It is always set,
+	// because server-side apply turns an object that loses its last field into null.
+	// +required
+	ArchiveSeconds int64 `json:"archiveSeconds"`
 }

@@ -1899,6 +1899,8 @@ spec:
                                 - message: must be an integer
                                   rule: type(self) == int
                             type: object
+                        required:
+                        - archiveSeconds
                         type: object
                       formerUntil:
                         maxLength: 35
@@ -2012,6 +2014,8 @@ spec:
                                 - message: must be an integer
                                   rule: type(self) == int
                             type: object
+                        required:
+                        - archiveSeconds
                         type: object
                     type: object
                 type: object

@@ -9,7 +9,8 @@ package v1alpha1
 type RetentionRulesApplyConfiguration struct {
 	// A copy of `spec.retention`.
 	Backups *BackupRetentionApplyConfiguration `json:"backups,omitempty"`
-	// How far back the archive reaches, in seconds. Not set without an archive.
+	// How far back the archive reaches, in seconds. Zero without an archive. It is always set,
+	// because server-side apply turns an object that loses its last field into null.
 	ArchiveSeconds *int64 `json:"archiveSeconds,omitempty"`
 }
 
