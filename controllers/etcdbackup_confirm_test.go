@@ -74,3 +74,27 @@ func TestOneJobConfirmsInheritedBackups(t *testing.T) {
 	finishJob(t, jobKey, false, backupformat.Result{Reason: backupformat.Unreachable, Message: "nothing answers there"})
 	late.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "FindingData", "othing answers there")
 }
+
+// TestBackupWithoutClaimGetsOne verifies that a complete backup whose Job is gone gets a true claim from its status.
+func TestBackupWithoutClaimGetsOne(t *testing.T) {
+	t.Parallel()
+	s := newBackupFixture(t, nil)
+	b := s.completeBackup()
+	removeJob(t, getAs[batchv1.Job](t, keyIn(s.cluster, resource.SaveJobName(b.Name))))
+	delete(b.Annotations, v1alpha1.AnnotationManifest)
+	update(t, b)
+
+	stored := *successfulResult().Save.Manifest
+	stored.Name, stored.CreatedAt = resource.BackupName(b), time.Now()
+	summary := backupformat.Summary(s.settleBackup().Annotations[v1alpha1.AnnotationManifest])
+	claimed := summary.ManifestOf(backupformat.Reference{Name: stored.Name, SHA256: stored.Plain.SHA256})
+	if claimed == nil || !claimed.Claim().IsTrueOf(stored) {
+		t.Fatalf("%s is not true of %s", summary, stored.Summary())
+	}
+
+	stored.CreatedAt = stored.CreatedAt.Add(-time.Hour)
+	if claimed.Claim().IsTrueOf(stored) {
+		t.Error("a claim can make an old backup look new")
+	}
+	s.wantWrites(t, 0, "a backup with a claim", func() { s.settleBackup() })
+}

@@ -182,6 +182,11 @@ func testObjectLock(t *testing.T, server storeserver.ClientConfig, endpoint etcd
 	}
 	assertResult(t, checked, "", "protected by object lock")
 	assertResult(t, s.deleteBackup(backupformat.ExitRefused), backupformat.DeletionRefused, "protected by object lock", "keep backups for longer")
+
+	pruned := s.run(0, request{Prune: &backupformat.Prune{Backups: []backupformat.Name{backupName}}})
+	if assertResult(t, pruned, "", "protected by object lock"); pruned.Prune.Deleted.Has(0) {
+		t.Error("retention reports a locked backup as deleted")
+	}
 	s.read(0, selection{Name: backupName})
 }
 

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
+	"time"
 )
 
 // Summary is a manifest as one line of JSON, without its signature and its recipients.
@@ -28,15 +29,31 @@ func (s Summary) ManifestOf(ref Reference) *Manifest {
 	return m
 }
 
-// Claim states that the manifest of a backup has a certain summary.
+// maxClaimSkew is how far a claimed time may be off. The status of an EtcdBackup has only the time at which the operator saw its end.
+const maxClaimSkew = time.Minute
+
+// Claim states what the manifest of a backup says, as far as the status of an EtcdBackup shows it.
 type Claim struct {
 	Name Name `json:"name"`
-	// Digest is the first half of the summary's SHA-256, in base64.
+	// CreatedAt is in seconds since 1970.
+	CreatedAt int64 `json:"at"`
+	// Digest covers the other fields. It is the first half of a SHA-256, in base64.
 	Digest string `json:"digest"`
 }
 
-// ClaimFor returns the claim that the named backup has this summary.
-func (s Summary) ClaimFor(name Name) Claim {
-	sum := sha256.Sum256([]byte(s))
-	return Claim{name, base64.RawStdEncoding.EncodeToString(sum[:sha256.Size/2])}
+// Claim returns the claim that the store has this manifest.
+func (m Manifest) Claim() Claim {
+	shown := Manifest{
+		Cluster: Cluster{ID: m.Cluster.ID}, EtcdVersion: m.EtcdVersion, Timeline: m.Timeline, Revision: m.Revision, HashKV: m.HashKV,
+		Plain: m.Plain, Stored: Content{Size: m.Stored.Size}, ConfirmedBy: m.ConfirmedBy, Verification: m.Verification,
+		DurationMillis: m.DurationMillis, SavedMillis: m.SavedMillis, ReadBackMillis: m.ReadBackMillis,
+	}
+	sum := sha256.Sum256([]byte(shown.Summary()))
+	return Claim{m.Name, m.CreatedAt.Unix(), base64.RawStdEncoding.EncodeToString(sum[:sha256.Size/2])}
+}
+
+// IsTrueOf reports whether a stored manifest confirms the claim.
+func (c Claim) IsTrueOf(m Manifest) bool {
+	stored := m.Claim()
+	return c.Name == stored.Name && c.Digest == stored.Digest && m.CreatedAt.Sub(time.Unix(c.CreatedAt, 0)).Abs() <= maxClaimSkew
 }

@@ -31,7 +31,7 @@ func (r Reader) Confirm(ctx context.Context, claims []backupformat.Claim) (resul
 		mu.Lock()
 		defer mu.Unlock()
 		switch reason := ReasonOf(err); {
-		case err == nil && m.Summary().ClaimFor(m.Name) == claim:
+		case err == nil && claim.IsTrueOf(m):
 			result.Confirmed.Add(i)
 		case reason == backupformat.NoBackup:
 			result.Missing.Add(i)

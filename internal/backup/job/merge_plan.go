@@ -102,6 +102,37 @@ func (r Reader) repeatPlan(ctx context.Context, base candidate, point backupform
 	return base, plan, err
 }
 
+// replaceDeletedBase changes s to reach a point from an older backup, if cause shows that its base has gone. The newest backup before
+// a moment may have expired a day ago, which a reader cannot know. Retention keeps an older base for every moment that it keeps.
+func (r Reader) replaceDeletedBase(ctx context.Context, s *selected, base backupformat.Name, point *backupformat.Point, cause error) bool {
+	isDeleted := ReasonOf(cause) == backupformat.NoBackup || ReasonOf(cause) == backupformat.NotFound
+	needsSameBytes := s.SHA256 != "" || s.VerifyArchive
+	if !isDeleted || needsSameBytes || point == nil || point.LastSegment == "" {
+		return false
+	}
+
+	r.Inventories = nil
+	found, err := r.readView(ctx, base.Dir(), s.Exclude)
+	isStillListed := slices.ContainsFunc(found.backups, func(c candidate) bool { return c.Name == base })
+	if err != nil || isStillListed { // Retention deletes the manifest first, so data that is missing beside one is damage.
+		return false
+	}
+
+	for _, c := range found.backups {
+		isEarlier := c.Revision <= point.Revision && !c.CreatedAt.After(point.Time)
+		if c.problem != nil || c.isDiverged() || !isEarlier {
+			continue
+		}
+
+		connected, _ := found.segments.Continue(c.Manifest, s.Exclude)
+		if last := slices.IndexFunc(connected, func(n backupformat.SegmentName) bool { return n.Base() == point.LastSegment }); last >= 0 {
+			s.base, s.plan.segments, s.plan.target = c, connected[:last+1], archive.Target{Revision: point.Revision, Time: point.Time}
+			return true
+		}
+	}
+	return false
+}
+
 // addSegmentAdvice adds the last moment before an unusable segment to its error. It returns other errors unchanged.
 func addSegmentAdvice(err error, base backupformat.Manifest, segments archive.Index, hasTarget bool) error {
 	unusable, ok := errors.AsType[*archive.SegmentError](err)

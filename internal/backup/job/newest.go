@@ -36,7 +36,11 @@ func (r Reader) withSelected(ctx context.Context, selection backupformat.Selecti
 		return fetched, err
 	}
 	if err = s.base.problem; err == nil {
-		if fetched, err = use(s); s.IsNamed() || !isUnusableBase(err) {
+		fetched, err = use(s)
+		if r.replaceDeletedBase(ctx, &s, s.base.Name, s.plan.point(), err) {
+			fetched, err = use(s)
+		}
+		if s.IsNamed() || !isUnusableBase(err) {
 			return fetched, err
 		}
 	}
@@ -96,6 +100,8 @@ func (r Reader) resolveNamed(ctx context.Context, selection backupformat.Selecti
 	default:
 		if s.base.Manifest, err = r.findManifest(ctx, s.Name, ""); err == nil {
 			s.base, s.plan, err = r.repeatPlan(ctx, s.base, *s.Point)
+		} else if r.replaceDeletedBase(ctx, &s, s.Name, s.Point, err) {
+			err = nil
 		}
 	}
 	return s, err

@@ -97,7 +97,7 @@ func TestConfirmClaims(t *testing.T) {
 	for _, m := range manifests {
 		reported, err := backupformat.DecodeResult(backupformat.Result{Save: backupformat.SaveResult{Manifest: &m}}.Encode())
 		must(t, err)
-		claims = append(claims, reported.Save.Manifest.Summary().ClaimFor(m.Name))
+		claims = append(claims, reported.Save.Manifest.Claim())
 	}
 
 	result, err := Reader{Store: st}.Confirm(t.Context(), claims)

@@ -134,8 +134,12 @@ func (a Actor) startBackup(ctx context.Context, b *v1alpha1.EtcdBackup, store *v
 }
 
 // AnnotateStoredAs copies the backup's name in the store and its checksum from the status to an annotation, unless it
-// has them. Tools that restore a namespace keep annotations, but neither status nor UID. A manifest, unless it is nil, is copied too.
+// has them. Tools that restore a namespace keep annotations, but neither status nor UID. It copies the details of a complete backup too.
 func (a Actor) AnnotateStoredAs(ctx context.Context, b *v1alpha1.EtcdBackup, manifest *backupformat.Manifest) error {
+	if manifest == nil && b.Annotations[v1alpha1.AnnotationManifest] == "" { // The Job's result is gone.
+		manifest = manifestFromStatus(b)
+	}
+
 	annotated := b.DeepCopy()
 	if value := resource.StoredAs(b); value != "" {
 		metav1.SetMetaDataAnnotation(&annotated.ObjectMeta, v1alpha1.AnnotationStoredAs, value)

@@ -112,8 +112,12 @@ func claimOf(b *v1alpha1.EtcdBackup) (backupformat.Claim, *backupformat.Manifest
 	if !inherited || ref.Name.Validate() != nil || ref.Name.Owner() != b.Name {
 		return backupformat.Claim{}, nil
 	}
-	text := backupformat.Summary(b.Annotations[v1alpha1.AnnotationManifest])
-	return text.ClaimFor(ref.Name), text.ManifestOf(ref)
+
+	claimed := backupformat.Summary(b.Annotations[v1alpha1.AnnotationManifest]).ManifestOf(ref)
+	if claimed == nil {
+		return backupformat.Claim{}, nil
+	}
+	return claimed.Claim(), claimed
 }
 
 // findAnswer returns what a Job says about the claim of b. result is nil unless the Job has succeeded.

@@ -2,12 +2,15 @@ package backups
 
 import (
 	"fmt"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/backups/scope"
@@ -115,6 +118,25 @@ func setBackupDetails(s *v1alpha1.EtcdBackupStatus, o backupplan.Observation, d 
 	s.ConfirmedBy = m.ConfirmedBy
 	s.ClusterID, s.EtcdVersion = m.Cluster.ID, m.EtcdVersion
 	s.HashKV = &v1alpha1.BackupHashKV{Revision: m.HashKV.Revision, CompactRevision: m.HashKV.CompactRevision, Hash: int64(m.HashKV.Hash)}
+}
+
+// manifestFromStatus is the inverse of setBackupDetails. It returns nil for a backup that is not complete.
+func manifestFromStatus(b *v1alpha1.EtcdBackup) *backupformat.Manifest {
+	s := b.Status
+	if s.CompletionTime == nil || s.HashKV == nil {
+		return nil
+	}
+
+	duration := func(d *metav1.Duration) time.Duration { return ptr.Deref(d, metav1.Duration{}).Duration }
+	return &backupformat.Manifest{
+		Name: resource.BackupName(b), Cluster: backupformat.Cluster{ID: s.ClusterID}, EtcdVersion: s.EtcdVersion,
+		Timeline: resource.TimelineFromAPI(s.Timeline), Revision: s.Revision,
+		HashKV: backupformat.HashKV{Revision: s.HashKV.Revision, CompactRevision: s.HashKV.CompactRevision, Hash: uint32(s.HashKV.Hash)},
+		Plain:  backupformat.Content{Size: s.SizeBytes, SHA256: s.SHA256}, Stored: backupformat.Content{Size: s.StoredSizeBytes},
+		ConfirmedBy: s.ConfirmedBy, Verification: backupformat.Verification(s.Verified),
+		CreatedAt: s.CompletionTime.Add(-duration(s.Duration)), DurationMillis: duration(s.Duration).Milliseconds(),
+		SavedMillis: duration(s.SaveDuration).Milliseconds(), ReadBackMillis: duration(s.ReadBackDuration).Milliseconds(),
+	}
 }
 
 // formatBytes formats a byte count with a binary unit, for example 1.5GiB.
