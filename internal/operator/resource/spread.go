@@ -3,12 +3,15 @@ package resource
 import (
 	"slices"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/names"
 )
 
 // buildSpreadConstraints returns the user's constraints, and the defaults for the topology keys that those do not
@@ -47,8 +50,20 @@ func defaultSpreadConstraints(in Inputs) []corev1.TopologySpreadConstraint {
 		return []corev1.TopologySpreadConstraint{byNode, byZone}
 	}
 	byNode.MaxSkew, byNode.MinDomains = maxMembersPerNode(cluster.Spec.Replicas), new(cluster.Spec.Replicas)
-	byNodePreferred := corev1.TopologySpreadConstraint{TopologyKey: corev1.LabelHostname, MaxSkew: 1, WhenUnsatisfiable: corev1.ScheduleAnyway}
+	byNodePreferred := corev1.TopologySpreadConstraint{
+		TopologyKey: corev1.LabelHostname, MaxSkew: 1, WhenUnsatisfiable: corev1.ScheduleAnyway, LabelSelector: selectLastingMembers(cluster),
+	}
 	return []corev1.TopologySpreadConstraint{byNode, byNodePreferred, byZone}
+}
+
+// selectLastingMembers leaves out the extra member that stands in while the others get new volumes. If it counted, its node would look
+// taken, and two lasting members could end up on another one.
+func selectLastingMembers(cluster *v1alpha1.EtcdCluster) *metav1.LabelSelector {
+	selector, extra := labelSelector(cluster.Name), names.Pod(cluster.Name, int(cluster.Spec.Replicas))
+	selector.MatchExpressions = []metav1.LabelSelectorRequirement{
+		{Key: appsv1.StatefulSetPodNameLabel, Operator: metav1.LabelSelectorOpNotIn, Values: []string{string(extra)}},
+	}
+	return selector
 }
 
 // maxMembersPerNode returns how many members one node may run, so that the cluster keeps quorum without that node.

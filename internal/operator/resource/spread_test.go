@@ -11,6 +11,8 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/yaml"
 
@@ -117,6 +119,22 @@ func TestMembersOfOneNode(t *testing.T) {
 		got := buildSpreadConstraints(Inputs{Cluster: &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{Replicas: replicas}}, StrictSpread: true})[0]
 		if got.TopologyKey != corev1.LabelHostname || got.WhenUnsatisfiable != corev1.DoNotSchedule || got.MaxSkew != wantMaxSkew || *got.MinDomains != replicas {
 			t.Errorf("%d members: %s", replicas, &got)
+		}
+	}
+}
+
+// TestExtraMemberTakesNoNode verifies that a member with a new volume prefers the node that has only the extra member.
+func TestExtraMemberTakesNoNode(t *testing.T) {
+	t.Parallel()
+	cluster := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: "demo"}, Spec: v1alpha1.EtcdClusterSpec{Replicas: 3}}
+	selector, err := metav1.LabelSelectorAsSelector(buildSpreadConstraints(Inputs{Cluster: cluster, StrictSpread: true})[1].LabelSelector)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for pod, want := range map[string]bool{"demo-0": true, "demo-2": true, "demo-3": false} {
+		if got := selector.Matches(labels.Merge(memberPodLabels(cluster), labels.Set{appsv1.StatefulSetPodNameLabel: pod})); got != want {
+			t.Errorf("%s counts: %t", pod, got)
 		}
 	}
 }
