@@ -146,6 +146,9 @@ func (r *EtcdBackupReconciler) updateStatus(
 		desired.Operator = r.Observer.Self // A finished backup is handed over too, so that only one operator deletes its data.
 	}
 	desired.Progress = status.ProgressOf(s.Copy, b.Status.Progress)
+	if d.Reason == reason.Running && s.SaveJob != nil {
+		desired.Progress = status.WithJobProgress(desired.Progress, r.Observer.ReadJobProgress(ctx, b.Namespace, s.SaveJob.Name))
+	}
 	if s.SaveJob != nil && desired.Record.JobUID == "" {
 		desired.Record.JobUID = string(s.SaveJob.UID)
 	}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/message"
@@ -182,6 +183,9 @@ func (r *EtcdRestoreReconciler) updateStatus(
 	ctx context.Context, restore *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, progress decision.RestoreStatus,
 ) error {
 	desired := status.ForRestore(restore, cluster, progress, r.now())
+	if !progress.Complete && !progress.Failed {
+		desired.Progress = r.addJobProgress(ctx, restore, desired.Progress)
+	}
 	if equality.Semantic.DeepEqual(restore.Status, desired) {
 		return nil
 	}
@@ -225,4 +229,17 @@ func restoreRequestChanged() predicate.Predicate {
 	return updatePredicate(func(old, updated *v1alpha1.EtcdRestore) bool {
 		return old.Generation != updated.Generation || old.IsFinished() != updated.IsFinished()
 	})
+}
+
+// addJobProgress returns the progress of a restore with what its running Job reports. step is nil for a dry run.
+func (r *EtcdRestoreReconciler) addJobProgress(ctx context.Context, restore *v1alpha1.EtcdRestore, step *v1alpha1.RestoreProgress) *v1alpha1.RestoreProgress {
+	job := r.Observer.ReadJobProgress(ctx, restore.Namespace, resource.SendJobName(restore),
+		resource.SecondVerificationJobName(restore.Name), resource.VerificationJobName(restore.Name), resource.PreviewJobName(restore.Name))
+	if step == nil && job == (backupformat.Progress{}) {
+		return nil
+	}
+
+	step = cmp.Or(step, &v1alpha1.RestoreProgress{Step: v1alpha1.RestoreStepChecking})
+	step.Progress = *status.WithJobProgress(&step.Progress, job)
+	return step
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/message"
@@ -23,6 +24,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/internal/operator/status"
 )
@@ -45,11 +47,21 @@ func (r *EtcdClusterReconciler) updateStatus(
 	if actionErr != nil {
 		view.Failure = classifyActionError(actionErr)
 	}
-	view.NoProgress = r.progressTrackerOf(cluster).isStalled(cluster, plan.ProgressOf(observed.Desired, observed.Observation, d), r.Observer.Now())
+
+	progress := plan.ProgressOf(observed.Desired, observed.Observation, d)
+	var jobProgress backupformat.Progress
+	if source := observed.Observation.BackupSource; source != nil && source.State == state.JobRunning {
+		jobProgress = r.Observer.ReadJobProgress(ctx, cluster.Namespace, source.Job)
+	}
+	if progress.Position != "" && jobProgress.Step != "" { // No member sees a Job advance through the archive.
+		progress.Position += fmt.Sprint(jobProgress.Step, jobProgress.Done)
+	}
+	view.NoProgress = r.progressTrackerOf(cluster).isStalled(cluster, progress, r.Observer.Now())
+
 	current := withoutAuth(withoutRecord(cluster.Status))
 	desired := status.ForCluster(view, current.Conditions, r.now())
 	desired.Record.MemberImage = observed.ImageRecord
-	desired.Progress = status.ProgressOf(observed.Observation.RunningTransfer(), current.Progress)
+	desired.Progress = status.WithJobProgress(status.ProgressOf(observed.Observation.RunningTransfer(), current.Progress), jobProgress)
 	metrics := &r.clusters.of(cluster).metrics
 	metrics.update(observed, d, desired)
 	metrics.markObserved(r.Observer.Now())

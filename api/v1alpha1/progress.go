@@ -17,4 +17,9 @@ type Progress struct {
 	// Estimated time until the copy ends, at its mean rate so far. Not set if that is unknown.
 	// +optional
 	RemainingSeconds int32 `json:"remainingSeconds,omitempty"`
+
+	// What the Job reads from the store and how much of it, and why the store delays it. Text for people.
+	// +kubebuilder:validation:MaxLength=2048
+	// +optional
+	Activity string `json:"activity,omitempty"`
 }

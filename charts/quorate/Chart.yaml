@@ -10,6 +10,7 @@ sources: [https://github.com/quorate/quorate]
 keywords: [etcd, operator, database, backup]
 maintainers:
 - name: The Quorate authors
+  email: maintainers@quorate.dev
   url: https://github.com/quorate/quorate
 annotations:
   artifacthub.io/category: database

@@ -16,6 +16,8 @@ import (
 
 const (
 	defaultArchiveInterval = 5 * time.Second
+	// archivePatience is short, because the archiver then reports the cause, loads its Secrets again, and goes on.
+	archivePatience = 2 * time.Second
 	// archiveGCPercent keeps the heap close to its live size. That is cheap, because segments contain no pointers.
 	archiveGCPercent = 25
 	// memoryPerBatchByte leaves room for all copies of a huge revision. A larger one is a gap, instead of a crash at every start.

@@ -97,6 +97,12 @@ func (o *operation) run(ctx context.Context) error {
 	}
 	defer func() { _ = st.Close() }()
 	o.result.Location = st.URL(string(o.Selection.Name))
+	if o.Query == nil { // It reports to the plugin instead.
+		var stop func()
+		ctx, stop = o.logProgress(ctx, st)
+		defer stop()
+	}
+
 	switch {
 	case o.Save != nil:
 		return o.save(ctx, st)
@@ -155,7 +161,11 @@ func (o *operation) runReader(ctx context.Context, st *store.Store) error {
 }
 
 func (o *operation) openStore(ctx context.Context) (*store.Store, error) {
-	return store.Open(ctx, store.Options{URL: o.Store.URL, Region: o.Store.Region, PathStyle: o.Store.PathStyle, Credentials: o.Paths.Credentials})
+	options := store.Options{URL: o.Store.URL, Region: o.Store.Region, PathStyle: o.Store.PathStyle, Credentials: o.Paths.Credentials}
+	if o.Archive != nil {
+		options.Patience = archivePatience
+	}
+	return store.Open(ctx, options)
 }
 
 // recordFetched describes the snapshot that was read in the result, unless there is an error. It returns that error.

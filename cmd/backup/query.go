@@ -25,7 +25,7 @@ func (o *operation) query(ctx context.Context, st job.Store) error {
 	}
 	server := queryserver.Server{
 		NewReader: func(s backupformat.Selection) (job.Reader, error) { return o.newReader(st, s) },
-		TokenHash: o.Query.TokenHash, IdleTimeout: transfer.IdleTimeout,
+		Store:     st, TokenHash: o.Query.TokenHash, IdleTimeout: transfer.IdleTimeout,
 	}
 	if err := server.Serve(ctx, listener); !errors.Is(ctx.Err(), context.Canceled) { // The plugin deletes the Job when it is done.
 		return err

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	utilcache "k8s.io/apimachinery/pkg/util/cache"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -154,6 +155,7 @@ func newOperator(mgr manager.Manager, o *options, operatorID string) controllers
 			Cached: mgr.GetClient(), Live: mgr.GetAPIReader(), DryRun: mgr.GetClient(),
 			Secrets: secrets, Agents: agents, Etcd: etcdclient.NewPool(),
 			Certificates: observe.NewCertificateCache(o.secretInterval),
+			JobLogs:      observe.NewJobLogs(corev1client.NewForConfigOrDie(mgr.GetConfig())), // The manager has accepted this configuration.
 			Nodes:        &observe.NodeCache{},
 			Placements:   utilcache.NewExpiring(),
 			Volumes:      utilcache.NewExpiring(),

@@ -1,9 +1,9 @@
 # For clusters with the Prometheus operator: kubectl apply -k config/monitoring
 # If Prometheus selects by labels, add them: kubectl label -k config/monitoring release=prometheus
-# Its ServiceAccount also needs the ClusterRole quorate-metrics-reader.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
+- metrics_token.yaml
 - service_monitor.yaml
 - pod_monitor.yaml
 - rules.yaml

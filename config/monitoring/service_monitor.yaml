@@ -13,7 +13,8 @@ spec:
     honorLabels: true # namespace is the cluster's, not the operator's
     scheme: https
     path: /metrics
-    bearerTokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token
+    authorization:
+      credentials: {name: quorate-metrics-scraper, key: token}
     tlsConfig:
       # The operator makes its own serving certificate at each start.
       insecureSkipVerify: true

@@ -113,6 +113,11 @@ test-manifests: $(gotestsum) bin/helm prometheus ## Test the chart with Helm, an
 test-stores: $(gotestsum) store-servers ## Run the stores' tests against real servers: two for S3, Google Cloud Storage, Azure
 	@$(GOTEST) -tags $(base_tags),stores -timeout 15m ./internal/backup/store ./cmd/backup ./test/storeserver
 
+# An update of an SDK can change its retries, so this part of test-stores runs in CI.
+.PHONY: test-store-retries
+test-store-retries: $(gotestsum) dist/versitygw dist/fake-gcs-server dist/azurite/package-lock.json
+	@$(GOTEST) -tags $(base_tags),stores -run '^TestThrottledStore$$' ./internal/backup/store
+
 # Go's test cache does not see the member's sources, because only a binary that the test builds imports them.
 .PHONY: test-kubernetes-storage
 test-kubernetes-storage: $(gotestsum) ## Run the tests of Kubernetes' storage layer against real members; to select tests: RUN=user/TestWatch

@@ -1,9 +1,7 @@
 package main
 
 import (
-	"cmp"
 	"context"
-	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"os"
@@ -16,21 +14,24 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/job"
 	"github.com/quorate/quorate/internal/backup/store"
-	"github.com/quorate/quorate/internal/backup/stream"
 	"github.com/quorate/quorate/test/realmember"
+	"github.com/quorate/quorate/test/storeserver"
 )
 
 // archiveMeasurement is the name of a measurement that can run without Kubernetes.
 const archiveMeasurement = "archive"
 
-// archiveBench has one member in this process, and an encrypted and signed store in a directory. cmd/backup runs as a process.
+// storeSecretDir has the files of the Secret of the store.
+const storeSecretDir = ".store-secret"
+
+// archiveBench has one member in this process, and an encrypted and signed store in a distant bucket. cmd/backup runs as a process.
 type archiveBench struct {
 	*realmember.Cluster
 	options options
 	dir     string
-	reader  job.Reader
-	stream  stream.Options
-	signer  ed25519.PrivateKey
+	// reader reads the files of the bucket directly.
+	reader job.Reader
+	storeKeys
 }
 
 func (b *bench) measureArchive(ctx context.Context) error {
@@ -52,26 +53,33 @@ func (b *bench) withArchiveBench(ctx context.Context, measure func(*archiveBench
 	if err != nil {
 		return err
 	}
-	identity, signer, err := realmember.WriteStoreKeys(a.dir)
+	if a.storeKeys, err = writeStoreKeys(a.dir); err != nil {
+		return err
+	}
+
+	secretDir := a.path(storeSecretDir)
+	if err := os.Mkdir(secretDir, 0o700); err != nil {
+		return err
+	}
+	server, err := storeserver.ServeDistant(a.dir, secretDir)
 	if err != nil {
 		return err
 	}
-	recipients, recipientsErr := stream.ParseRecipients([]byte(identity.Recipient().String()))
-	identities, identitiesErr := stream.ParseIdentities([]byte(identity.String()))
+	defer server.Close()
+
 	st, err := store.Open(ctx, store.Options{URL: "file://" + a.dir})
-	if err := cmp.Or(recipientsErr, identitiesErr, err); err != nil {
+	if err != nil {
 		return err
 	}
 	defer func() { _ = st.Close() }()
-	a.reader, a.signer = job.Reader{Store: st, Identities: identities}, signer
-	a.stream = stream.Options{Compression: backupformat.CompressionZstd, Recipients: recipients}
+	a.reader = job.Reader{Store: st, Identities: a.identities}
 	return measure(a, ctx)
 }
 
 func (a *archiveBench) path(name string) string { return filepath.Join(a.dir, name) }
 
 func (a *archiveBench) newBackupCommand(ctx context.Context, r backupformat.Request) *exec.Cmd {
-	r.Store.URL, r.Paths.Result = "file://"+a.dir, a.path(r.Operation()+".json")
+	r.Store.URL, r.Paths.Credentials, r.Paths.Result = storeserver.DistantURL, a.path(storeSecretDir), a.path(r.Operation()+".json")
 	r.Paths.Age, r.Paths.Signing, r.Paths.Scratch = a.dir, a.dir, a.dir
 	return exec.CommandContext(ctx, a.options.backup, r.Encode())
 }

@@ -5,20 +5,13 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"os"
-	"path/filepath"
-	"runtime"
 	"time"
 
-	"go.etcd.io/etcd/api/v3/mvccpb"
-	"golang.org/x/sync/errgroup"
 	"golang.org/x/time/rate"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/job"
-	"github.com/quorate/quorate/internal/lib/records"
 	"github.com/quorate/quorate/test/realarchive"
 )
 
@@ -56,12 +49,8 @@ func (a *archiveBench) measureRestoreOfADay(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var encoders errgroup.Group
-	encoders.SetLimit(runtime.NumCPU())
-	for i := int64(0); i < segmentsPerDay && ctx.Err() == nil; i++ {
-		encoders.Go(func() error { return a.writeSegment(*saved.Save.Manifest, i) })
-	}
-	if err := encoders.Wait(); err != nil {
+	day := generatedArchive{storeKeys: a.storeKeys, dir: a.dir, base: *saved.Save.Manifest, puts: putsPerSegment, newValue: newArchiveValue}
+	if err := day.write(ctx, 0, segmentsPerDay); err != nil {
 		return err
 	}
 	start := time.Now()
@@ -72,33 +61,8 @@ func (a *archiveBench) measureRestoreOfADay(ctx context.Context) error {
 	if result.Fetch.Point == nil || result.Fetch.Point.Segments != segmentsPerDay {
 		return fmt.Errorf("the restore has reached %+v", result.Fetch.Point)
 	}
-	printNote("%d segments with %d puts of 1 KiB each, from a directory", segmentsPerDay, putsPerSegment)
+	printNote("%d segments with %d puts of 1 KiB each", segmentsPerDay, putsPerSegment)
 	printResult("archive.day.restore.seconds", time.Since(start).Seconds(), "s", goal{})
-	printResult("archive.day.restore.peak.mib", float64(result.PeakBytes)/(1<<20), "MiB", goal{})
+	printResult("archive.day.restore.peak.mib", float64(result.PeakBytes)/(1<<20), "MiB", atMost(128))
 	return nil
-}
-
-// writeSegment writes segment i after an empty base. Its time is that of the call, because none may lie in the future.
-func (a *archiveBench) writeSegment(base backupformat.Manifest, i int64) error {
-	now, after := time.Now().UTC().Truncate(time.Millisecond), base.Revision+i*putsPerSegment
-	s := archive.Segment{Timeline: a.Timeline, Name: backupformat.SegmentName{
-		Namespace: base.Cluster.Namespace, Cluster: base.Cluster.Name, Timeline: a.Timeline.ID, ScheduleUID: "u1",
-		After: after, Last: after + putsPerSegment, Time: now, Puts: putsPerSegment,
-	}}
-	for revision := after + 1; revision <= s.Name.Last; revision++ {
-		n := revision - base.Revision - 1
-		value, err := proto.Marshal(&mvccpb.KeyValue{
-			Key: fmt.Append(nil, "/load/", n%archiveKeys), Value: []byte(newArchiveValue()),
-			CreateRevision: base.Revision + 1 + n%archiveKeys, ModRevision: revision, Version: 1 + n/archiveKeys,
-		})
-		if err != nil {
-			return err
-		}
-		batch := records.Batch{After: revision - 1, Last: revision, Mark: records.Mark{Revision: revision, UnixMilli: now.UnixMilli()}}
-		batch.Records.Add(records.RevisionKey(revision), value)
-		s.Marks, s.Content = append(s.Marks, batch.Mark), batch.AppendTo(s.Content)
-	}
-	object, err := s.Encode(a.stream, a.signer)
-	path := a.path(s.Name.Key())
-	return cmp.Or(err, os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, object, 0o600)) // The store would sync each file.
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -71,16 +72,6 @@ func (b *bench) newBackupBench(ctx context.Context) (*backupBench, error) {
 	return d, err
 }
 
-// createStore creates the PVC and its EtcdBackupStore.
-func (d *backupBench) createStore(ctx context.Context) error {
-	if err := d.b.Create(ctx, d.store); err != nil {
-		return err
-	}
-	store := &v1alpha1.EtcdBackupStore{ObjectMeta: metav1.ObjectMeta{Name: storeName, Namespace: namespace}}
-	store.Spec.URL = "volume://" + d.store.Name
-	return d.b.Create(ctx, store)
-}
-
 // withLargeDatabase sizes a cluster for the large database. It also makes etcd keep fewer Raft entries in memory than
 // the default, because the large values would otherwise use a lot of memory.
 func withLargeDatabase(c *v1alpha1.EtcdCluster) {
@@ -117,7 +108,7 @@ func (d *backupBench) remove(ctx context.Context) {
 		err = d.b.DeleteAllOf(ctx, &v1alpha1.EtcdBackupStore{}, client.InNamespace(namespace))
 	}
 	if err == nil {
-		err = d.b.Delete(ctx, d.store)
+		err = errors.Join(d.removeBucket(ctx), d.b.Delete(ctx, d.store))
 	}
 	if err == nil {
 		err = d.b.waitForDeletion(ctx, storeName)

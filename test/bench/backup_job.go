@@ -19,6 +19,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/test/storeserver"
 )
 
 const mebibyte = 1 << 20
@@ -72,7 +73,7 @@ func (d *backupBench) runDefaultBackup(ctx context.Context, name string) (result
 	if err != nil {
 		return result, err
 	}
-	text, err := os.ReadFile(filepath.Join(dir, backupformat.Name(strings.TrimPrefix(backup.Status.Location, "volume://"+d.store.Name)).ManifestKey()))
+	text, err := os.ReadFile(filepath.Join(dir, backupformat.Name(strings.TrimPrefix(backup.Status.Location, storeserver.DistantURL)).ManifestKey()))
 	if err == nil {
 		result.Manifest, err = backupformat.Decode(text)
 	}

@@ -51,7 +51,7 @@ func (d *backupBench) measureRestore(ctx context.Context) error {
 		stagedAt.Sub(start).Seconds(), s.readyAt.Sub(stagedAt).Seconds(), replicas, slowest.Seconds(), readFirstFields("/proc/loadavg", 1))
 	printResult("restore.seconds", elapsed.Seconds(), "seconds", goal{})
 	printResult("restore.etcdutl.seconds", slowest.Seconds(), "seconds", goal{})
-	printResult("restore.ratio", elapsed.Seconds()/slowest.Seconds(), "ratio", goal{})
+	printResult("restore.ratio", elapsed.Seconds()/slowest.Seconds(), "ratio", atMost(2.5))
 	return s.b.checkVoters(ctx, s.name())
 }
 

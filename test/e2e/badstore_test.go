@@ -49,7 +49,7 @@ func TestBackupBadStore(t *testing.T) {
 		"gone":         c.createBackup("gone", st.name, withShortDeadline),
 	}
 	restored := ns.createCluster("restored", 1, withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "good"}))
-	restored.waitForMessage("Copying the backup")
+	restored.waitForMessage("A Job reads the backup")
 	st.reconfigure(withStoreDown(true))
 	for reason, b := range failingBackups {
 		switch reason {

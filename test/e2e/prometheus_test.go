@@ -36,7 +36,7 @@ func (ns *namespace) startPrometheus() *prometheus {
 	ns.createServiceAccount("prometheus")
 	ns.grantMetricsAccess("prometheus")
 	ns.grantDiscoveryAccess("prometheus")
-	for name, text := range prometheusConfig(ns.t) {
+	for name, text := range prometheusConfig(ns.t, kubectl(ns.t, "-n", ns.name, "create", "token", "prometheus")) {
 		ns.create(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: map[string]string{name + ".yaml": text}})
 	}
 	ns.create(newPrometheusPod(ns.t))
@@ -45,10 +45,11 @@ func (ns *namespace) startPrometheus() *prometheus {
 }
 
 // prometheusConfig returns the contents of prometheus.yaml and rules.yaml.
-func prometheusConfig(t *testing.T) map[string]string {
+func prometheusConfig(t *testing.T, token string) map[string]string {
 	t.Helper()
 	dir := t.TempDir()
 	tool := exec.Command(testEnv.repoPath("dist/prometheus-config"), dir)
+	tool.Env = append(os.Environ(), "METRICS_TOKEN="+strings.TrimSpace(token))
 	tool.Stdin = strings.NewReader(kubectl(t, "kustomize", testEnv.repoPath("config/monitoring")))
 	if out, err := tool.CombinedOutput(); err != nil {
 		t.Fatalf("configure Prometheus: %v; make dist/prometheus-config builds the generator\n%s", err, out)

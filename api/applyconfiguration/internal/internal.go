@@ -1713,6 +1713,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.Progress
   map:
     fields:
+    - name: activity
+      type:
+        scalar: string
     - name: copiedBytes
       type:
         scalar: numeric
@@ -1816,6 +1819,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.RestoreProgress
   map:
     fields:
+    - name: activity
+      type:
+        scalar: string
     - name: copiedBytes
       type:
         scalar: numeric

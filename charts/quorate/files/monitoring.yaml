@@ -1,3 +1,47 @@
+apiVersion: v1
+automountServiceAccountToken: false
+kind: ServiceAccount
+metadata:
+  labels:
+    app.kubernetes.io/component: monitoring
+    app.kubernetes.io/managed-by: kustomize
+    app.kubernetes.io/name: quorate
+    app.kubernetes.io/part-of: quorate
+  name: quorate-metrics-scraper
+  namespace: quorate-system
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  annotations:
+    kubernetes.io/service-account.name: quorate-metrics-scraper
+  labels:
+    app.kubernetes.io/component: monitoring
+    app.kubernetes.io/managed-by: kustomize
+    app.kubernetes.io/name: quorate
+    app.kubernetes.io/part-of: quorate
+  name: quorate-metrics-scraper
+  namespace: quorate-system
+type: kubernetes.io/service-account-token
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  labels:
+    app.kubernetes.io/component: monitoring
+    app.kubernetes.io/managed-by: kustomize
+    app.kubernetes.io/name: quorate
+    app.kubernetes.io/part-of: quorate
+  name: quorate-metrics-scraper
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: quorate-metrics-reader
+subjects:
+- kind: ServiceAccount
+  name: quorate-metrics-scraper
+  namespace: quorate-system
+---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
@@ -10,7 +54,10 @@ metadata:
   namespace: quorate-system
 spec:
   endpoints:
-  - bearerTokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token
+  - authorization:
+      credentials:
+        key: token
+        name: quorate-metrics-scraper
     honorLabels: true
     path: /metrics
     port: metrics

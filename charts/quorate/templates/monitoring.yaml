@@ -5,7 +5,9 @@
 {{- $_ := set $object.spec "namespaceSelector" (dict "matchNames" $.Values.watchNamespaces) }}
 {{- end }}
 {{- $object = include "quorate.object" (list $ $object) | fromYaml }}
+{{- if has $object.kind (list "ServiceMonitor" "PodMonitor" "PrometheusRule" "ConfigMap") }}
 {{- $_ := mergeOverwrite $object.metadata.labels ($.Values.monitoring.labels | default dict) }}
+{{- end }}
 ---
 {{ toYaml $object }}
 {{- end }}

@@ -1324,6 +1324,11 @@ spec:
                 description: The copy of the database from the member to the store.
                   Not set before and after it, nor for an external etcd.
                 properties:
+                  activity:
+                    description: What the Job reads from the store and how much of
+                      it, and why the store delays it. Text for people.
+                    maxLength: 2048
+                    type: string
                   copiedBytes:
                     description: How many bytes are copied.
                     format: int64

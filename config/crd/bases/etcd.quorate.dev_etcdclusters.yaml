@@ -4204,6 +4204,11 @@ spec:
                   or the slowest member during a restore or a move. Not set at other
                   times.
                 properties:
+                  activity:
+                    description: What the Job reads from the store and how much of
+                      it, and why the store delays it. Text for people.
+                    maxLength: 2048
+                    type: string
                   copiedBytes:
                     description: How many bytes are copied.
                     format: int64

@@ -1315,6 +1315,11 @@ spec:
                 description: The current step. Absent unless the restore is running
                   or is the next to run.
                 properties:
+                  activity:
+                    description: What the Job reads from the store and how much of
+                      it, and why the store delays it. Text for people.
+                    maxLength: 2048
+                    type: string
                   copiedBytes:
                     description: How many bytes are copied.
                     format: int64

@@ -31,7 +31,7 @@ type bundle struct {
 type chartMetadata struct {
 	AppVersion, Description, Home, KubeVersion string
 	Keywords                                   []string
-	Maintainers                                []struct{ Name, URL string }
+	Maintainers                                []struct{ Name, Email, URL string }
 	Annotations                                map[string]string
 }
 

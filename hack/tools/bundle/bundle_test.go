@@ -59,6 +59,9 @@ func TestBundle(t *testing.T) {
 	if got.CSV.Name != "quorate.v9.8.7" || got.CSV.Spec.RelatedImages[0].Name != "operator-v9.8.7" {
 		t.Errorf("got the ClusterServiceVersion %s with the images %v", got.CSV.Name, got.CSV.Spec.RelatedImages)
 	}
+	if m := got.CSV.Spec.Maintainers; len(m) == 0 || m[0].Name == "" || m[0].Email == "" {
+		t.Errorf("OpenShift's catalog refuses the maintainers %v", m)
+	}
 	objects, err := readObjects(s.manifests)
 	if err != nil {
 		t.Fatal(err)

@@ -61,6 +61,7 @@ func (b *bundle) buildClusterServiceVersion() (*operators.ClusterServiceVersion,
 			MinKubeVersion: regexp.MustCompile(`[0-9.]+`).FindString(b.chart.KubeVersion),
 			Keywords:       b.chart.Keywords,
 			Provider:       operators.AppLink{Name: b.chart.Maintainers[0].Name, URL: b.chart.Home},
+			Maintainers:    []operators.Maintainer{{Name: b.chart.Maintainers[0].Name, Email: b.chart.Maintainers[0].Email}},
 			Links:          []operators.AppLink{{Name: "Quorate", URL: b.chart.Home}},
 			Icon:           []operators.Icon{{Data: base64.StdEncoding.EncodeToString(b.icon), MediaType: "image/svg+xml"}},
 			InstallModes: []operators.InstallMode{

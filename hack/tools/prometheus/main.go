@@ -19,6 +19,7 @@ import (
 	"github.com/prometheus-operator/prometheus-operator/pkg/prometheus"
 	"github.com/prometheus/common/model"
 	"github.com/prometheus/prometheus/promql/parser"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 )
@@ -48,9 +49,8 @@ func run(in io.Reader, out string) error {
 	if err != nil {
 		return err
 	}
-	// The store needs no clients, because the monitors reference no Secret or ConfigMap.
 	config, err := generator.GenerateServerConfiguration(p, objects.serviceMonitors, objects.podMonitors, nil, nil,
-		assets.NewStoreBuilder(nil, nil), nil, nil, nil, []string{rulesConfigMap})
+		assets.NewTestStoreBuilder(newTokenSecret()), nil, nil, nil, []string{rulesConfigMap})
 	if err != nil {
 		return err
 	}
@@ -64,6 +64,14 @@ func run(in io.Reader, out string) error {
 		return err
 	}
 	return os.WriteFile(filepath.Join(out, "rules.yaml"), text, 0o644)
+}
+
+// newTokenSecret returns the Secret of the ServiceMonitor as Kubernetes would fill it, with the token from the environment.
+func newTokenSecret() *corev1.Secret {
+	return &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "quorate-system", Name: "quorate-metrics-scraper"},
+		Data:       map[string][]byte{corev1.ServiceAccountTokenKey: []byte(os.Getenv("METRICS_TOKEN"))},
+	}
 }
 
 // monitoringObjects holds the monitors and rules of the manifests. The maps are keyed by NAMESPACE/NAME.

@@ -6,6 +6,7 @@ import (
 	"path"
 	"regexp"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -45,27 +46,72 @@ func (n SegmentName) Key() string {
 	return ArchiveDir(n.Namespace, n.Cluster) + n.Timeline.String() + "/" + n.Base()
 }
 
-var segmentKeyPattern = regexp.MustCompile(
-	`^archive\.v1/([-a-z0-9]{1,63})/([-a-z0-9]{1,63})/([0-9a-f]+)/(\d+)-(\d+)\.(\d+T\d+\.\d+Z)\.(\d+)-(\d+)\.([-a-z0-9]{1,36})\.seg$`)
+var (
+	segmentDirPattern  = regexp.MustCompile(`^archive\.v1/([-a-z0-9]{1,63})/([-a-z0-9]{1,63})/([0-9a-f]+)/$`)
+	scheduleUIDPattern = regexp.MustCompile(`^[-a-z0-9]{1,36}$`)
+)
 
 // ParseSegmentKey is the inverse of Key. It returns false for any other object, which must never be deleted.
-func ParseSegmentKey(key string) (SegmentName, bool) {
-	parts := segmentKeyPattern.FindStringSubmatch(key)
-	if parts == nil {
+func ParseSegmentKey(key string) (SegmentName, bool) { return new(SegmentKeyParser).Parse(key) }
+
+// SegmentKeyParser is ParseSegmentKey for the keys of a listing. It checks their directory and their schedule only when those change,
+// and its results share the memory of those strings. The zero value is ready for use.
+type SegmentKeyParser struct {
+	dir  string
+	last SegmentName
+}
+
+// Parse is ParseSegmentKey.
+func (p *SegmentKeyParser) Parse(key string) (SegmentName, bool) {
+	dir, base := path.Split(key)
+	if dir != p.dir || dir == "" {
+		parts := segmentDirPattern.FindStringSubmatch(dir)
+		if parts == nil {
+			return SegmentName{}, false
+		}
+		id, _ := strconv.ParseUint(parts[3], 16, 64)
+		if etcd.ClusterID(id).String() != parts[3] {
+			return SegmentName{}, false
+		}
+		p.dir, p.last.Namespace, p.last.Cluster, p.last.Timeline = dir, parts[1], parts[2], etcd.ClusterID(id)
+	}
+
+	fields := strings.Split(base, ".") // The time has a dot too.
+	if len(fields) != 6 {
 		return SegmentName{}, false
 	}
-	// The comparison with key detects all errors of parsing.
-	number := func(i int) int64 { n, _ := strconv.ParseInt(parts[i], 10, 64); return n }
-	id, _ := strconv.ParseUint(parts[3], 16, 64)
-	at, _ := time.Parse(segmentTimeLayout, parts[6])
-	n := SegmentName{parts[1], parts[2], etcd.ClusterID(id), number(4), number(5), at, number(7), number(8), parts[9]}
-	return n, n.After <= n.Last && n.Key() == key
+	if uid := fields[4]; uid != p.last.ScheduleUID || uid == "" {
+		if !scheduleUIDPattern.MatchString(uid) {
+			return SegmentName{}, false
+		}
+		p.last.ScheduleUID = uid
+	}
+
+	// The comparison with base detects all errors of parsing.
+	n := p.last
+	n.After, n.Last = parsePair(fields[0])
+	n.Time, _ = time.Parse(segmentTimeLayout, fields[1]+"."+fields[2])
+	n.Puts, n.Deletes = parsePair(fields[3])
+	return n, n.After <= n.Last && n.Base() == base
+}
+
+// parsePair parses two numbers that are not negative, with a hyphen between them.
+func parsePair(text string) (int64, int64) {
+	first, second, _ := strings.Cut(text, "-")
+	a, _ := strconv.ParseUint(first, 10, 63)
+	b, _ := strconv.ParseUint(second, 10, 63)
+	return int64(a), int64(b)
 }
 
 // Compare orders segments by cluster and timeline, and then as a merge reads them.
 func (n SegmentName) Compare(o SegmentName) int {
-	return cmp.Or(cmp.Compare(n.Namespace, o.Namespace), cmp.Compare(n.Cluster, o.Cluster), cmp.Compare(n.Timeline, o.Timeline),
-		cmp.Compare(n.After, o.After), cmp.Compare(n.Last, o.Last), n.Time.Compare(o.Time), cmp.Compare(n.ScheduleUID, o.ScheduleUID))
+	if n.Namespace != o.Namespace || n.Cluster != o.Cluster {
+		return cmp.Or(cmp.Compare(n.Namespace, o.Namespace), cmp.Compare(n.Cluster, o.Cluster))
+	}
+	if order := cmp.Or(cmp.Compare(n.Timeline, o.Timeline), cmp.Compare(n.After, o.After), cmp.Compare(n.Last, o.Last)); order != 0 {
+		return order
+	}
+	return cmp.Or(n.Time.Compare(o.Time), cmp.Compare(n.ScheduleUID, o.ScheduleUID))
 }
 
 // Point is the state that a backup and the archive after it have reached. With the name of that backup, it selects the

@@ -54,7 +54,7 @@ var nameableAdvice = []advice.Advice{
 	advice.SelectOwnInstead, advice.UseMovedCluster, advice.SelectMovedCluster,
 	advice.SelectOwnNewest, advice.StartWithoutBackup, advice.ChangeVersion, advice.ExpandVolumes, advice.RepairNewVolume,
 	advice.SetSourceUser, advice.ListVotersOfSource, advice.SetVerifyWith, advice.DisarmSourceAlarm, advice.EndOtherMove,
-	advice.CheckBackupImage, advice.SynchronizeClocks, advice.RaiseJobMemory, advice.FixInjectedContainer, advice.InspectJob,
+	advice.CheckBackupImage, advice.SynchronizeClocks, advice.RaiseJobMemory, advice.RaiseJobStorage, advice.FixInjectedContainer, advice.InspectJob,
 	advice.RestoreArchivedHistory, advice.KeepPresentHistory, advice.RestoreOtherHistory, advice.BootstrapArchivedHistory, advice.BootstrapOtherHistory,
 }
 

@@ -32,6 +32,8 @@ type Settings struct {
 	// Defaults comes from the cluster, and Job from the object that the Job works for.
 	Defaults v1alpha1.PodTemplate
 	Job      v1alpha1.JobTemplate
+	// DatabaseBytes is the size that the database may have, or zero if it is unknown.
+	DatabaseBytes int64
 }
 
 // Pod returns the pod settings of a Job: those of the cluster, overridden by those of the store and then of the Job's owner.
@@ -64,10 +66,11 @@ func NewJob(store v1alpha1.EtcdBackupStoreSpec, settings Settings, r backupforma
 	pod.mountClusterAccess(&r)
 	if needsScratch(r) {
 		r.Paths.Scratch = pod.mount(ScratchMount, corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}})
+		pod.container.Resources = withScratchRequest(pod.container.Resources, settings.DatabaseBytes)
 	}
 	pod.finishContainer(r)
 	if r.Read != nil && r.Read.KeepFor != 0 {
-		pod.addSender(r)
+		pod.addSender(r, firstResources(settings.Job.Resources, store.Job.Resources))
 	}
 
 	job := &batchv1.Job{Spec: batchv1.JobSpec{Template: corev1.PodTemplateSpec{Spec: pod.PodSpec}}}
@@ -118,14 +121,14 @@ func (p *podBuilder) finishContainer(r backupformat.Request) {
 
 // addSender adds the container that sends the file that read keeps. It is a second container, because only one that has ended can
 // report a result.
-func (p *podBuilder) addSender(read backupformat.Request) {
+func (p *podBuilder) addSender(read backupformat.Request, resources corev1.ResourceRequirements) {
 	const orderFile = "order.json"
 	r := backupformat.Request{
 		Version: read.Version, Timeout: read.Timeout, Cluster: read.Cluster, Send: &backupformat.Send{KeptFor: read.Read.KeepFor},
 		Paths: backupformat.Paths{Result: read.Paths.Result, Scratch: read.Paths.Scratch},
 	}
 	p.container = corev1.Container{
-		Name: r.Operation(), Image: p.container.Image, Resources: p.container.Resources, VolumeMounts: []corev1.VolumeMount{ScratchMount},
+		Name: r.Operation(), Image: p.container.Image, Resources: resources, VolumeMounts: []corev1.VolumeMount{ScratchMount},
 	}
 	p.mountClusterAccess(&r)
 	order := &corev1.DownwardAPIVolumeSource{Items: []corev1.DownwardAPIVolumeFile{{

@@ -34,7 +34,7 @@ func (r Reader) readRecentInventory(ctx context.Context, dir string, id etcd.Clu
 	if len(own) == 0 || err != nil {
 		return nil, err
 	}
-	last, err := r.readStored(ctx, own[len(own)-1], archive.MaxStoredBytes)
+	last, err := r.readStored(ctx, own[len(own)-1])
 	if err != nil {
 		return nil, onlyOutage(ctx, err)
 	}

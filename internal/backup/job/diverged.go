@@ -15,7 +15,7 @@ import (
 // findDiverged is archive.Index.FindDiverged for this store. Only an outage is an error, because an old object must not stop a recovery.
 func (r Reader) findDiverged(ctx context.Context, inv *Inventory) (_ map[backupformat.Name]*backupformat.Point, outage error) {
 	diverged := inv.Segments.FindDiverged(inv.Listing().Backups, func(name backupformat.SegmentName) archive.Header {
-		stored, err := r.readStored(ctx, name, archive.MaxStoredBytes)
+		stored, err := r.readStored(ctx, name)
 		if ReasonOf(err).IsOutage() {
 			outage = err
 		}

@@ -82,6 +82,7 @@ type FetchResult struct {
 
 // Read reads a backup to the end and discards the data. It succeeds only if every byte was verified.
 func (r Reader) Read(ctx context.Context, s backupformat.Selection) (FetchResult, error) {
+	r = r.withInventories(s.Exclude)
 	return r.withSelected(ctx, s, func(s selected) (FetchResult, error) { return r.readToEnd(ctx, s) })
 }
 
@@ -119,6 +120,7 @@ func (p *SnapshotReader) Close() error {
 
 // Open returns a reader for the selected plain snapshot, which the caller must close. If that needs the archive, Open merges it first.
 func (r Reader) Open(ctx context.Context, s backupformat.Selection) (src *SnapshotReader, _ FetchResult, _ error) {
+	r = r.withInventories(s.Exclude)
 	fetched, err := r.withSelected(ctx, s, func(s selected) (fetched FetchResult, err error) {
 		src, fetched, err = r.open(ctx, s)
 		return fetched, err
@@ -156,7 +158,7 @@ func openBackup(ctx context.Context, st Store, m backupformat.Manifest, identiti
 		_ = src.Close()
 		return nil, fmt.Errorf("open %s: %w", m.Name, err)
 	}
-	return newSnapshotReader(src, m, identities)
+	return newSnapshotReader(trackObject(ctx, src, object.Size), m, identities)
 }
 
 // openFile returns a reader for the plain snapshot in a file without a manifest.

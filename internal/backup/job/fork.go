@@ -82,9 +82,9 @@ func (r Reader) addForks(ctx context.Context, s backupformat.Selection, found *v
 // the candidate has only its Timeline, as far as that is known.
 func (r Reader) findFork(ctx context.Context, found view, id etcd.ClusterID) (c candidate, _ error) {
 	own := found.segments.OfTimeline(id)
-	first, err := r.readStored(ctx, own[0], archive.MaxStoredBytes)
+	first, err := r.readStored(ctx, own[0])
 	if _, isUnusable := errors.AsType[*archive.SegmentError](err); isUnusable {
-		if last, err := r.readStored(ctx, own[len(own)-1], archive.MaxStoredBytes); err == nil { // Every header has the record.
+		if last, err := r.readStored(ctx, own[len(own)-1]); err == nil { // Every header has the record.
 			c.Timeline = last.Timeline
 		}
 		return c, backupformat.NotArchived.Errorf("%v", err)

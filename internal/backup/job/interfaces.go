@@ -35,4 +35,6 @@ type Store interface {
 	Delete(ctx context.Context, key string) error
 	AbortUploads(ctx context.Context, prefix string, before time.Time) (int, error)
 	URL(key string) string
+	IsRemote() bool
+	Trouble() string
 }

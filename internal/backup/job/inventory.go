@@ -1,10 +1,12 @@
 package job
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -31,6 +33,24 @@ var errExcluded = backupformat.NoBackup.Errorf("the backup is excluded")
 type Inventories struct {
 	mu   sync.Mutex
 	read []*Inventory
+	// unread has the base names of the backups whose manifests are not read, because the only selection excludes them.
+	unread []string
+}
+
+// withInventories returns a Reader that lists each directory once, for a selection with these exclusions.
+func (r Reader) withInventories(exclude []string) Reader {
+	r.Inventories = cmp.Or(r.Inventories, &Inventories{unread: exclude})
+	return r
+}
+
+// find returns the inventory of a directory if it has been read, or nil. It needs the lock.
+func (all *Inventories) find(dir string) *Inventory {
+	for _, inv := range all.read {
+		if strings.HasPrefix(dir, inv.dir) {
+			return inv.narrow(dir)
+		}
+	}
+	return nil
 }
 
 // ReadInventory returns the inventory of a directory, which is empty or ends with a slash. It may have been read earlier.
@@ -38,14 +58,13 @@ func (r Reader) ReadInventory(ctx context.Context, dir string) (*Inventory, erro
 	if r.Inventories == nil {
 		return readInventory(ctx, r.Store, dir, nil)
 	}
+
 	r.Inventories.mu.Lock()
 	defer r.Inventories.mu.Unlock()
-	for _, inv := range r.Inventories.read {
-		if strings.HasPrefix(dir, inv.dir) {
-			return inv.narrow(dir), nil
-		}
+	if inv := r.Inventories.find(dir); inv != nil {
+		return inv, nil
 	}
-	inv, err := readInventory(ctx, r.Store, dir, nil)
+	inv, err := readInventory(ctx, r.Store, dir, r.Inventories.unread)
 	if err == nil {
 		r.Inventories.read = append(r.Inventories.read, inv)
 	}
@@ -88,22 +107,39 @@ func (inv *Inventory) readBackups(ctx context.Context, st Store, unread []string
 		return err
 	}
 	slices.SortFunc(inv.backups, func(a, b candidate) int { return b.storedAt.Compare(a.storedAt) })
-	storeAnswers := false
-	for chunk := range slices.Chunk(inv.backups, parallelRequests) {
-		var running sync.WaitGroup
-		for i := range chunk {
-			running.Go(func() { chunk[i].readManifest(ctx, st) })
-		}
-		running.Wait()
-		storeAnswers = storeAnswers || slices.ContainsFunc(chunk, func(c candidate) bool {
-			return !isStoreError(c.problem) || ReasonOf(c.problem) == backupformat.ColdStorage
-		})
-		if !storeAnswers { // If all of the newest manifests fail, the cause is the store, and not an object.
-			return chunk[0].problem
-		}
+	if err := inv.backups.readManifests(ctx, st); err != nil {
+		return err
 	}
 	slices.SortStableFunc(inv.backups, func(a, b candidate) int { return b.CreatedAt.Compare(a.CreatedAt) })
-	return ctx.Err()
+	return nil
+}
+
+// readManifests fails only if the cause is the store, and not an object: if it returns none of the newest manifests, or has
+// an outage for many in a row.
+func (cs candidates) readManifests(ctx context.Context, st Store) error {
+	const many = 16
+
+	progress := beginStep(ctx, backupformat.StepManifests, int64(len(cs)))
+	defer progress.end()
+
+	var outages atomic.Int64
+	err := forEach(ctx, cs, func(ctx context.Context, i int, _ candidate) error {
+		cs[i].readManifest(ctx, st)
+		if progress.done.Add(1); !ReasonOf(cs[i].problem).IsOutage() {
+			outages.Store(0)
+		} else if outages.Add(1) == many {
+			return cs[i].problem
+		}
+		return nil
+	})
+
+	wasAnswered := func(c candidate) bool {
+		return !isStoreError(c.problem) || ReasonOf(c.problem) == backupformat.ColdStorage
+	}
+	if newest := cs[:min(len(cs), many)]; err == nil && len(newest) > 0 && !slices.ContainsFunc(newest, wasAnswered) {
+		return newest[0].problem
+	}
+	return cmp.Or(err, ctx.Err())
 }
 
 func (c *candidate) readManifest(ctx context.Context, st Store) {
@@ -189,12 +225,7 @@ type view struct {
 }
 
 func (r Reader) readView(ctx context.Context, dir string, exclude []string) (found view, err error) {
-	var inv *Inventory
-	if r.Inventories == nil {
-		inv, err = readInventory(ctx, r.Store, dir, exclude)
-	} else {
-		inv, err = r.ReadInventory(ctx, dir)
-	}
+	inv, err := r.withInventories(exclude).ReadInventory(ctx, dir)
 	if err != nil {
 		return found, err
 	}

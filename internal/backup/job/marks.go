@@ -47,7 +47,7 @@ func findFirstReaching(segments archive.Index, at time.Time) int {
 }
 
 func (r Reader) readMarks(ctx context.Context, name backupformat.SegmentName) ([]records.Mark, error) {
-	stored, err := r.readStored(ctx, name, archive.MaxStoredBytes)
+	stored, err := r.readStored(ctx, name)
 	return stored.Marks, err
 }
 

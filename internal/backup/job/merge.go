@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/archive"
@@ -24,12 +25,14 @@ type merge struct {
 	plan   mergePlan
 	dir    string
 	spool  *archive.Spool
+	// fetchBase writes the base to basePath. It does so once, and later calls wait for the first.
+	fetchBase func() error
 	// baseIsTarget is true if a mark shows that the cluster was still at the target after the whole base was read.
 	baseIsTarget bool
 	hasAuth      bool
 }
 
-// withMerge downloads the segments of a plan, calls use, and removes all files. A file that use has opened stays readable.
+// withMerge downloads the segments of a plan and its base, calls use, and removes all files. A file that use has opened stays readable.
 func (r Reader) withMerge(ctx context.Context, base candidate, plan mergePlan, use func(*merge) error) (err error) {
 	m := &merge{reader: r, base: base, plan: plan}
 	m.plan.target.AfterFork = base.fork != nil
@@ -41,6 +44,16 @@ func (r Reader) withMerge(ctx context.Context, base candidate, plan mergePlan, u
 		return err
 	}
 	defer m.spool.Close()
+
+	var download sync.WaitGroup
+	defer download.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	m.fetchBase = sync.OnceValue(func() error { return r.writeBase(ctx, base, m.basePath()) })
+	if mayBeBaseItself := plan.target.Revision == base.Revision; !mayBeBaseItself && base.fork == nil { // A fork's own merge needs the memory.
+		download.Go(func() { _ = m.fetchBase() })
+	}
+
 	if err := r.Visit(ctx, plan.segments, m.addSegment); err != nil {
 		return err
 	}
@@ -62,15 +75,17 @@ func (m *merge) addSegment(segment archive.Segment) error {
 	return m.spool.Add(segment)
 }
 
+func (m *merge) basePath() string   { return filepath.Join(m.dir, "base.db") }
 func (m *merge) resultPath() string { return filepath.Join(m.dir, "merged.db") }
 
-// writeResult downloads the base, and merges the segments into it.
+// writeResult merges the segments into the base.
 func (m *merge) writeResult(ctx context.Context) (archive.Merged, error) {
-	basePath := filepath.Join(m.dir, "base.db")
-	if err := m.reader.writeBase(ctx, m.base, basePath); err != nil {
+	if err := m.fetchBase(); err != nil {
 		return archive.Merged{}, err
 	}
-	return archive.Merge(ctx, basePath, m.spool, m.resultPath(), m.plan.target)
+
+	defer beginStep(ctx, backupformat.StepMerge, 0).end()
+	return archive.Merge(ctx, m.basePath(), m.spool, m.resultPath(), m.plan.target)
 }
 
 // writeBase writes the database of a backup to a file. For a fork, that is the result of another merge.
@@ -88,7 +103,7 @@ func (r Reader) writeBase(ctx context.Context, base candidate, file string) erro
 		return err
 	}
 	defer src.Close()
-	if err := writeFileAtomic(file, src); err != nil {
+	if err := writeScratchFile(file, src); err != nil {
 		return addContext(err, "read %s", base.DataKey())
 	}
 	return nil

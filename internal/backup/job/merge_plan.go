@@ -88,7 +88,7 @@ func (r Reader) repeatPlan(ctx context.Context, base candidate, point backupform
 	if point.LastSegment == "" {
 		return base, plan, nil
 	}
-	index, err := ListSegments(ctx, r.Store, backupformat.ArchiveDir(base.Cluster.Namespace, base.Cluster.Name))
+	index, err := r.listSegmentsUntil(ctx, base.Manifest, point)
 	isLast := func(n backupformat.SegmentName) bool { return n.Base() == point.LastSegment }
 	if i := slices.IndexFunc(index, isLast); err == nil && i >= 0 && index[i].Timeline != base.Timeline.ID {
 		base, err = r.findFork(ctx, view{backups: candidates{base}, segments: index}, index[i].Timeline)
@@ -100,6 +100,33 @@ func (r Reader) repeatPlan(ctx context.Context, base candidate, point backupform
 	}
 	plan.segments = connected[:last+1]
 	return base, plan, err
+}
+
+// listSegmentsUntil returns an index with the segments that lead from a backup to a point. It may have others too.
+func (r Reader) listSegmentsUntil(ctx context.Context, base backupformat.Manifest, point backupformat.Point) (archive.Index, error) {
+	r.Inventories.mu.Lock()
+	inv := r.Inventories.find(base.Name.Dir())
+	r.Inventories.mu.Unlock()
+
+	leadsToPoint := func(index archive.Index) bool {
+		connected, _ := index.Continue(base, nil)
+		return slices.ContainsFunc(connected, func(n backupformat.SegmentName) bool { return n.Base() == point.LastSegment })
+	}
+	if inv != nil && leadsToPoint(inv.Segments) {
+		return inv.Segments, nil
+	}
+
+	// The names between two revisions begin with the digits that those share. The segment that has the backup's own may begin earlier.
+	dir, from, digits := backupformat.ArchiveDir(base.Cluster.Namespace, base.Cluster.Name), fmt.Sprint(base.Revision), ""
+	for len(digits) < len(from) && strings.HasPrefix(point.LastSegment, from[:len(digits)+1]) {
+		digits = from[:len(digits)+1]
+	}
+	if digits != "" {
+		if index, err := ListSegments(ctx, r.Store, dir+base.Timeline.ID.String()+"/"+digits); err != nil || leadsToPoint(index) && index[0].After < base.Revision {
+			return index, err
+		}
+	}
+	return ListSegments(ctx, r.Store, dir)
 }
 
 // replaceDeletedBase changes s to reach a point from an older backup, if cause shows that its base has gone. The newest backup before

@@ -4,12 +4,17 @@ import (
 	"context"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/quorate/quorate/internal/backup/store"
 )
 
-// forEach calls do for each item, with parallelSearches at a time. The first error ends it.
+// parallelRequests hides the latency of a store.
+const parallelRequests = store.MaxParallelRequests
+
+// forEach calls do for each item, with parallelRequests at a time. The first error ends it.
 func forEach[T any](ctx context.Context, items []T, do func(ctx context.Context, i int, item T) error) error {
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(parallelSearches)
+	group.SetLimit(parallelRequests)
 	for i, item := range items {
 		group.Go(func() error {
 			if err := ctx.Err(); err != nil {

@@ -19,7 +19,7 @@ var recoveryRefusals = []backupformat.Reason{backupformat.NotTrusted, backupform
 // own Job has verified, and reads only a sample of the archive. newest is the newest backup of the running cluster in the store, or
 // nil. An error means that the store could not be read.
 func (r Reader) CheckRecovery(ctx context.Context, selection backupformat.Selection, newest *backupformat.Manifest) (backupformat.Recovery, error) {
-	if newest != nil {
+	if r = r.withInventories(selection.Exclude); newest != nil {
 		r.running = newest.TimelineID()
 	}
 	s, err := r.resolve(ctx, selection)
@@ -78,6 +78,7 @@ func newRecovery(problem error) backupformat.Recovery {
 // Preview describes the state that Read would restore, and checks only the sample that CheckRecovery does. The selection must name
 // no file. Plain is zero for a merge.
 func (r Reader) Preview(ctx context.Context, selection backupformat.Selection) (FetchResult, error) {
+	r = r.withInventories(selection.Exclude)
 	r.OfflineIdentities = false // The restore will need them.
 	return r.withSelected(ctx, selection, func(s selected) (FetchResult, error) {
 		fetched := s.describe()
@@ -106,7 +107,7 @@ func (r Reader) checkSegments(ctx context.Context, base backupformat.Manifest, s
 		if i >= sampledSegments && i < len(segments)-sampledSegments {
 			continue
 		}
-		stored, err := r.readStored(ctx, name, archive.MaxStoredBytes)
+		stored, err := r.readStored(ctx, name)
 		if err == nil && !r.OfflineIdentities {
 			if _, err := stored.Decode(r.Identities); err != nil {
 				return &archive.SegmentError{Name: name, Err: err}

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/store"
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -16,8 +15,6 @@ import (
 )
 
 const (
-	// parallelSearches hides the latency of the small requests that a search of a whole store makes: at most four for a usual cluster.
-	parallelSearches = 64
 	// maxForeignObjects ends the listing of a directory that belongs to another program.
 	maxForeignObjects = 1000
 	// maxSamples limits the objects of one cluster or timeline among which a search looks for a readable one.
@@ -152,7 +149,7 @@ func (r Reader) sampleArchive(ctx context.Context, dir string) (timeline.Record,
 	slices.SortFunc(objects, func(a, b store.Object) int { return cmp.Compare(a.Size, b.Size) })
 	for _, o := range objects[:min(len(objects), maxSamples)] {
 		if name, ok := backupformat.ParseSegmentKey(o.Key); ok {
-			stored, err := Reader{Store: r.Store}.readStored(ctx, name, archive.MaxStoredBytes)
+			stored, err := Reader{Store: r.Store}.readStored(ctx, name)
 			if err == nil || onlyOutage(ctx, err) != nil {
 				return stored.Timeline, err
 			}
@@ -167,7 +164,7 @@ func searchEach[T, R any](ctx context.Context, items []T, search func(T) ([]R, e
 		mu      sync.Mutex
 		running sync.WaitGroup
 	)
-	slots := make(chan struct{}, parallelSearches)
+	slots := make(chan struct{}, parallelRequests)
 	hasFailed := func() bool {
 		mu.Lock()
 		defer mu.Unlock()

@@ -32,6 +32,7 @@ type Upload struct {
 // has the snapshot once its Put has succeeded, and never keeps a partial one. A file without a manifest is first read
 // once more, to compute its size and checksum.
 func (r Reader) Send(ctx context.Context, s backupformat.Selection, targets []Target) (FetchResult, error) {
+	r = r.withInventories(s.Exclude)
 	return r.withSelected(ctx, s, func(s selected) (FetchResult, error) { return r.send(ctx, s, targets) })
 }
 

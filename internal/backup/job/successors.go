@@ -112,7 +112,7 @@ func (r Reader) readSpans(ctx context.Context, inv *Inventory) (spans []span, _ 
 // last ones are not, only the first one can still show the timeline.
 func (r Reader) trimToTrusted(ctx context.Context, segments archive.Index) (timeline.Record, archive.Index, error) {
 	for refused := 1; len(segments) > 0; refused++ {
-		stored, err := r.readStored(ctx, segments[len(segments)-1], archive.MaxStoredBytes)
+		stored, err := r.readStored(ctx, segments[len(segments)-1])
 		if err == nil {
 			return stored.Timeline, segments, nil
 		}

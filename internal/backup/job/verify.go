@@ -12,12 +12,17 @@ import (
 // verifyUpload reads the stored data back and compares it with the manifest. It returns the tag of the data object. isOwn is
 // true if this process has computed the manifest.
 func verifyUpload(ctx context.Context, st Store, m backupformat.Manifest, o SaveOptions, isOwn bool) (string, error) {
-	src, data, err := st.Get(ctx, m.DataKey())
+	data, err := st.Stat(ctx, m.DataKey()) // If the object is replaced after this, Commit notices it by the tag.
 	if err != nil {
 		return "", addContext(err, "read %s back", m.Name)
 	}
+	src, read, err := st.Get(ctx, m.DataKey())
+	if err != nil {
+		return "", addContext(err, "read %s back", m.Name)
+	}
+	src = trackObject(ctx, src, read.Size)
 	defer func() { _ = src.Close() }()
-	if err := checkStoredSize(st, m, data); err != nil {
+	if err := checkStoredSize(st, m, read); err != nil {
 		return "", err
 	}
 	stored := o.RateLimit.WrapReader(ctx, src)

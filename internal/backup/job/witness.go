@@ -145,7 +145,7 @@ func (s *segmentSearch) findHighest(ctx context.Context, segments archive.Index)
 
 // readRevision returns the revision that a segment proves, or zero. Only an outage is an error.
 func (s *segmentSearch) readRevision(ctx context.Context, name backupformat.SegmentName) (int64, error) {
-	stored, err := s.readStored(ctx, name, archive.MaxStoredBytes)
+	stored, err := s.readStored(ctx, name)
 	if _, isUnusable := errors.AsType[*archive.SegmentError](err); err != nil && !isUnusable {
 		s.refusal = err
 	}

@@ -55,3 +55,17 @@ func syncDir(dir string) error {
 	}
 	return errors.Join(f.Sync(), f.Close())
 }
+
+// writeScratchFile copies src to a file that only this process reads, and that therefore needs no sync.
+func writeScratchFile(path string, src io.Reader) error {
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err != nil {
+		return backupformat.DiskFailed.Errorf("keep the snapshot: %w", err)
+	}
+
+	_, err = io.CopyBuffer(diskErrorWriter{f}, src, make([]byte, copyBufferSize))
+	if closeErr := f.Close(); err == nil && closeErr != nil {
+		return backupformat.DiskFailed.Errorf("keep the snapshot: %w", closeErr)
+	}
+	return err
+}

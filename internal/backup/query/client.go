@@ -37,8 +37,8 @@ type Client struct {
 	Archive Archive
 	// WithSummaries is sent with each query too.
 	WithSummaries bool
-	// OnWait, unless it is nil, is called at each sign of life before an answer.
-	OnWait func()
+	// OnProgress, unless it is nil, is called at each sign of life before an answer. The Job's text is not sanitized.
+	OnProgress func(backupformat.Progress)
 	// DescribeFailure, unless it is nil, returns the text of an error that the Job reports, with its advice.
 	DescribeFailure func(backupformat.Result) string
 
@@ -136,7 +136,7 @@ func (c *Client) FindRevision(ctx context.Context, q RevisionQuery) (int64, erro
 
 // call sends a query. Unless readRest is nil, it gets the data after a successful answer.
 func call[T any](ctx context.Context, c *Client, path string, q any, readRest func(T, io.Reader) error) (none T, _ error) {
-	body, err := json.Marshal(Request[any]{Archive: c.Archive, WithSummaries: c.WithSummaries, Query: q})
+	body, err := json.Marshal(Request[any]{Archive: c.Archive, WithSummaries: c.WithSummaries, WithProgress: true, Query: q})
 	if err != nil {
 		return none, err
 	}
@@ -156,20 +156,14 @@ func call[T any](ctx context.Context, c *Client, path string, q any, readRest fu
 	}
 	limited := &io.LimitedReader{R: resp.Body, N: maxResponseBytes}
 	reader := bufio.NewReader(limited)
-	line, err := reader.ReadBytes('\n')
-	for ; err == nil && len(line) == 1; line, err = reader.ReadBytes('\n') {
-		if c.OnWait != nil {
-			c.OnWait()
-		}
-	}
-	var response Response[T]
+	response, err := readResponse[T](reader, c.OnProgress)
 	switch {
+	case errors.Is(err, errInvalid):
+		return none, err
 	case err != nil && limited.N == 0:
 		return none, fmt.Errorf("the Job's answer is larger than %d MiB. List one cluster at a time, without -A", maxResponseBytes>>20)
 	case err != nil:
 		return none, c.disconnect(ctx, err)
-	case json.Unmarshal(line, &response) != nil:
-		return none, errInvalid
 	case response.Reason == "" && readRest != nil:
 		err = readRest(response.Answer, io.MultiReader(reader, resp.Body))
 		response.Reason, response.Message = backupformat.Reason(resp.Trailer.Get(ReasonTrailer)), resp.Trailer.Get(MessageTrailer)
@@ -180,6 +174,27 @@ func call[T any](ctx context.Context, c *Client, path string, q any, readRest fu
 		return none, c.newFailure(backupformat.Result{Reason: response.Reason, Message: response.Message, Advice: response.Advice})
 	}
 	return response.Answer, cmp.Or(ctx.Err(), err)
+}
+
+// readResponse returns the first Response that is no progress. onProgress may be nil.
+func readResponse[T any](reader *bufio.Reader, onProgress func(backupformat.Progress)) (Response[T], error) {
+	for {
+		var response Response[T]
+		switch line, err := reader.ReadBytes('\n'); {
+		case err != nil:
+			return response, err
+		case len(line) == 1:
+			response.Progress = &backupformat.Progress{}
+		case json.Unmarshal(line, &response) != nil:
+			return response, errInvalid
+		case response.Progress == nil:
+			return response, nil
+		}
+
+		if onProgress != nil {
+			onProgress(*response.Progress)
+		}
+	}
 }
 
 func (c *Client) newFailure(r backupformat.Result) error {

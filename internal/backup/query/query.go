@@ -1,7 +1,7 @@
 // Package query is the protocol in which the plugin asks a Job about one store, and has its client.
 //
 // A query is an HTTP POST of a Request through a port-forward, with a transfer.Token. The response has empty lines while the Job works,
-// and then one line with a Response. Revisions rise from one timeline to the next, so a revision alone names a state of an Archive.
+// or lines with its progress, and then one line with a Response that has none. Revisions rise from one timeline to the next, so a revision alone names a state of an Archive.
 package query
 
 import (
@@ -39,6 +39,8 @@ const (
 	WindowBytes = 4 << 20
 	// KeepAliveInterval is shorter than the idle timeout of usual load balancers in front of the API server.
 	KeepAliveInterval = 10 * time.Second
+	// ProgressInterval is the time between two lines before an answer.
+	ProgressInterval = time.Second
 )
 
 // Request is the body of a query.
@@ -46,7 +48,9 @@ type Request[T any] struct {
 	Archive Archive `json:"archive,omitzero"`
 	// WithSummaries asks for CatalogEntry.Summary, which triples the size of a catalog.
 	WithSummaries bool `json:"withSummaries,omitempty"`
-	Query         T    `json:"query"`
+	// WithProgress asks for Response.Progress in place of the empty lines.
+	WithProgress bool `json:"withProgress,omitempty"`
+	Query        T    `json:"query"`
 }
 
 // Archive identifies the archive of a running cluster, for the queries about activity, changes, times and revisions.
@@ -68,6 +72,8 @@ type Response[T any] struct {
 	Message string              `json:"message,omitempty"`
 	// Advice is as in backupformat.Result.
 	Advice []string `json:"advice,omitempty"`
+	// Progress is set in place of all other fields while the Job works.
+	Progress *backupformat.Progress `json:"progress,omitempty"`
 }
 
 // Interval is a period of time. In a query, a zero time stands for that end of the archive.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
@@ -14,12 +13,22 @@ import (
 	"gocloud.dev/blob/azureblob"
 )
 
-func openAzure(ctx context.Context, loc location, creds secretFiles, client *http.Client) (backend, error) {
-	options := azcore.ClientOptions{
-		Transport: client,
-		Retry:     policy.RetryOptions{MaxRetries: maxAttempts - 1, RetryDelay: min(time.Second, maxRetryDelay), MaxRetryDelay: maxRetryDelay},
-	}
-	api, err := newAzureClient(loc, creds, options)
+// azureAPIVersion has all that Quorate uses. The SDK's own version can be months ahead of what a region accepts.
+const azureAPIVersion = "2021-12-02"
+
+// azureVersionPolicy sets azureAPIVersion before a request is signed. The client for blobs has no option for that.
+type azureVersionPolicy struct{}
+
+// Do implements policy.Policy.
+func (azureVersionPolicy) Do(r *policy.Request) (*http.Response, error) {
+	const name = "x-ms-version" // The SDK does not use the canonical form.
+	header := map[string][]string(r.Raw().Header)
+	header[name] = []string{azureAPIVersion}
+	return r.Next()
+}
+
+func openAzure(ctx context.Context, loc location, creds secretFiles, clients httpClients) (backend, error) {
+	api, err := newAzureClient(loc, creds, clients)
 	if err != nil {
 		return nil, err
 	}
@@ -27,10 +36,10 @@ func openAzure(ctx context.Context, loc location, creds secretFiles, client *htt
 	if err != nil {
 		return nil, err
 	}
-	return &cloudBackend{bucket: bucket, closeConns: client.CloseIdleConnections, cancelOnReadError: true}, nil
+	return &cloudBackend{bucket: bucket, closeConns: clients.store.CloseIdleConnections, cancelOnReadError: true}, nil
 }
 
-func newAzureClient(loc location, creds secretFiles, options azcore.ClientOptions) (*container.Client, error) {
+func newAzureClient(loc location, creds secretFiles, clients httpClients) (*container.Client, error) {
 	account, key, sas := creds.get(fileAccountName), creds.get(fileAccountKey), strings.TrimPrefix(creds.get(fileSAS), "?")
 	serviceURL := loc.endpoint
 	if serviceURL == "" {
@@ -40,7 +49,9 @@ func newAzureClient(loc location, creds secretFiles, options azcore.ClientOption
 		serviceURL = "https://" + account + ".blob.core.windows.net"
 	}
 	containerURL := serviceURL + "/" + loc.bucket
-	clientOptions := &container.ClientOptions{ClientOptions: options}
+	clientOptions := &container.ClientOptions{ClientOptions: azcore.ClientOptions{
+		Transport: clients.store, Retry: policy.RetryOptions{MaxRetries: -1}, PerCallPolicies: []policy.Policy{azureVersionPolicy{}},
+	}}
 	switch {
 	case key != "":
 		if account == "" {
@@ -54,7 +65,7 @@ func newAzureClient(loc location, creds secretFiles, options azcore.ClientOption
 	case sas != "":
 		return container.NewClientWithNoCredential(containerURL+"?"+sas, clientOptions)
 	}
-	identity, err := azidentity.NewDefaultAzureCredential(&azidentity.DefaultAzureCredentialOptions{ClientOptions: options})
+	identity, err := azidentity.NewDefaultAzureCredential(&azidentity.DefaultAzureCredentialOptions{ClientOptions: azcore.ClientOptions{Transport: clients.identity}})
 	if err != nil {
 		return nil, errNoIdentity
 	}

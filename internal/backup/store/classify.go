@@ -15,6 +15,7 @@ import (
 	"strings"
 	"syscall"
 
+	"cloud.google.com/go/compute/metadata"
 	"cloud.google.com/go/storage"
 	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 	"gocloud.dev/gcerrors"
@@ -33,6 +34,8 @@ var (
 	errNoDirectory = errors.New("no such directory")
 	errNoIdentity  = errors.New("no cloud identity")
 	errStalled     = errors.New("no progress in time")
+
+	errOversizedAnswer = errors.New("the answer is too large")
 )
 
 // translateError converts an SDK error into an *Error that is safe to show to the user. op is the verb of the message.
@@ -49,21 +52,27 @@ func (s *Store) translateError(op, key string, err error) error {
 		// A write or a listing needs no existing object, so the bucket must be missing.
 		f.reason = WrongBucket
 	}
-	cause := cmp.Or(f.cause, causes[f.reason])
-	if s.location.scheme == schemeFile {
-		cause = cmp.Or(f.cause, volumeCauses[f.reason], cause)
-	}
-	if f.detail != "" {
-		// Redact first, because a truncated credential would not be recognized.
-		cause += " (" + bounds.Truncate(bounds.SanitizeText(s.redactor.Replace(f.detail)), maxDetailBytes) + ")"
-	}
-	e := &Error{Reason: f.reason, Message: fmt.Sprintf("cannot %s %s, because %s", op, s.URL(key), cause)}
+	e := &Error{Reason: f.reason, Message: fmt.Sprintf("cannot %s %s, because %s", op, s.URL(key), s.describeFault(f))}
 	for _, ctxErr := range []error{context.Canceled, context.DeadlineExceeded} {
 		if errors.Is(err, ctxErr) {
 			e.cause = ctxErr
 		}
 	}
 	return backupformat.Advise(e, s.selectAdvice(op, f)...)
+}
+
+// describeFault returns a clause that is safe to show to the user.
+func (s *Store) describeFault(f fault) string {
+	cause := cmp.Or(f.cause, causes[f.reason])
+	if s.location.scheme == schemeFile {
+		cause = cmp.Or(f.cause, volumeCauses[f.reason], cause)
+	}
+	if f.detail == "" {
+		return cause
+	}
+
+	// Redact first, because a truncated credential would not be recognized.
+	return cause + " (" + bounds.Truncate(bounds.SanitizeText(s.redactor.Replace(f.detail)), maxDetailBytes) + ")"
 }
 
 // withStallCause replaces err with errStalled if the stall timeout cancelled ctx.
@@ -80,8 +89,10 @@ func classify(err error) fault {
 	switch {
 	case errors.Is(err, errStalled):
 		return fault{reason: Interrupted, detail: errStalled.Error()}
+	case errors.Is(err, errOversizedAnswer):
+		return fault{reason: Unknown, detail: errOversizedAnswer.Error()}
 	case errors.Is(err, errNoIdentity):
-		return fault{reason: NoIdentity}
+		return classifyMissingIdentity(err)
 	case errors.Is(err, errNoDirectory):
 		return fault{reason: WrongBucket}
 	}
@@ -108,6 +119,15 @@ func classify(err error) fault {
 		return fault{reason: Unknown, detail: errno.Error()}
 	}
 	return fault{reason: Unknown, detail: fmt.Sprintf("%T", rootCause(err))}
+}
+
+// classifyMissingIdentity tells a metadata server that refuses, as it does without a binding for Workload Identity, from an absent one.
+func classifyMissingIdentity(err error) fault {
+	f := fault{reason: NoIdentity}
+	if refusal, ok := errors.AsType[*metadata.Error](err); ok {
+		f.cause, f.detail = "Google's metadata server issues no token for the Job's ServiceAccount", fmt.Sprint("HTTP ", refusal.Code)
+	}
+	return f
 }
 
 // classifyAuthError recognizes failures to obtain a token or a cloud identity. Like the other classifiers, it returns zero for any other error.
@@ -163,7 +183,7 @@ func classifyNetworkError(err error) fault {
 		return fault{reason: Unreachable, detail: rootCause(opErr).Error()}.because("the proxy cannot be reached", advice.CheckStoreNetwork)
 	}
 	if errors.As(err, new(tls.RecordHeaderError)) || strings.Contains(err.Error(), "server gave HTTP response to HTTPS client") {
-		return fault{reason: Unreachable}.because("the endpoint has https://, but the server does not speak TLS", advice.SetStoreEndpoint)
+		return fault{reason: Unreachable, isFinal: true}.because("the endpoint has https://, but the server does not speak TLS", advice.SetStoreEndpoint)
 	}
 	if dnsErr, ok := errors.AsType[*net.DNSError](err); ok {
 		return fault{reason: Unreachable, cause: "DNS gives no address for " + bounds.SanitizeText(dnsErr.Name), detail: dnsErr.Err}

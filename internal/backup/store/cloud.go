@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"io"
+	"net/http"
 	"path"
 	"time"
 
@@ -14,6 +15,9 @@ const (
 	partSize          = 8 << 20
 	uploadConcurrency = 2
 )
+
+// httpClients has the client for a store, and that for the servers that issue its tokens.
+type httpClients struct{ store, identity *http.Client }
 
 // cloudBackend implements backend with a gocloud.dev bucket.
 type cloudBackend struct {
@@ -44,8 +48,12 @@ func (c *cloudBackend) put(ctx context.Context, key string, ifAbsent bool, src i
 	})
 }
 
-func (c *cloudBackend) open(ctx context.Context, key string, offset int64) (io.ReadCloser, error) {
-	return c.bucket.NewRangeReader(ctx, key, offset, -1, nil)
+func (c *cloudBackend) open(ctx context.Context, key string, offset int64) (io.ReadCloser, Object, error) {
+	r, err := c.bucket.NewRangeReader(ctx, key, offset, -1, nil)
+	if err != nil {
+		return nil, Object{}, err
+	}
+	return r, Object{Size: r.Size(), ModTime: r.ModTime()}, nil
 }
 
 func (c *cloudBackend) stat(ctx context.Context, key string) (Object, error) {
@@ -78,7 +86,7 @@ func (c *cloudBackend) listDirectories(ctx context.Context, prefix string) (name
 	const maxPages = 20
 
 	for page, token := 0, blob.FirstPageToken; page < maxPages && len(token) > 0; page++ {
-		objects, next, err := c.bucket.ListPage(ctx, token, listPageSize, &blob.ListOptions{Prefix: prefix, Delimiter: "/"})
+		objects, next, err := c.bucket.ListPage(ctx, token, ListPageSize, &blob.ListOptions{Prefix: prefix, Delimiter: "/"})
 		if err != nil {
 			return nil, err
 		}

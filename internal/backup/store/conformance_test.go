@@ -84,7 +84,7 @@ func mustGet(t *testing.T, s *Store, key string) []byte {
 // readRange reads from an offset in an object, as Get does after a broken connection.
 func readRange(ctx context.Context, s *Store, key string, offset, length int64) ([]byte, error) {
 	r := &resumingReader{ctx: ctx, store: s, key: key, offset: offset, size: offset + length}
-	if err := r.connect(); err != nil {
+	if _, err := r.connect(); err != nil {
 		return nil, err
 	}
 	defer func() { _ = r.Close() }()
@@ -159,7 +159,7 @@ func testRanges(t *testing.T, fixture storeFixture) {
 }
 
 // objectCount is more than one page of a listing.
-const objectCount = listPageSize + 7
+const objectCount = ListPageSize + 7
 
 func testList(t *testing.T, fixture storeFixture) {
 	s := fixture.openStore(t)
@@ -367,15 +367,15 @@ type flakyBackend struct {
 	failAfterBytes int64
 }
 
-func (b flakyBackend) open(ctx context.Context, key string, offset int64) (io.ReadCloser, error) {
-	r, err := b.backend.open(ctx, key, offset)
+func (b flakyBackend) open(ctx context.Context, key string, offset int64) (io.ReadCloser, Object, error) {
+	r, o, err := b.backend.open(ctx, key, offset)
 	if err != nil {
-		return nil, err
+		return nil, o, err
 	}
 	return struct {
 		io.Reader
 		io.Closer
-	}{io.MultiReader(io.LimitReader(r, b.failAfterBytes), iotest.ErrReader(io.ErrUnexpectedEOF)), r}, nil
+	}{io.MultiReader(io.LimitReader(r, b.failAfterBytes), iotest.ErrReader(io.ErrUnexpectedEOF)), r}, o, nil
 }
 
 func testResumed(t *testing.T, fixture storeFixture) {

@@ -136,24 +136,26 @@ func (d *directoryBackend) syncDir(dir string) error {
 	return nil
 }
 
-func (d *directoryBackend) open(_ context.Context, key string, offset int64) (io.ReadCloser, error) {
+func (d *directoryBackend) open(_ context.Context, key string, offset int64) (_ io.ReadCloser, _ Object, err error) {
 	f, err := d.root.Open(key)
 	if err != nil {
-		return nil, err
+		return nil, Object{}, err
 	}
-	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() {
+
+	info, err := f.Stat()
+	switch {
+	case err != nil || !info.Mode().IsRegular():
+		err = fs.ErrNotExist
+	case errors.Is(syscall.Flock(int(f.Fd()), syscall.LOCK_SH|syscall.LOCK_NB), syscall.EWOULDBLOCK):
+		err = errInUse
+	default:
+		_, err = f.Seek(offset, io.SeekStart)
+	}
+	if err != nil {
 		_ = f.Close()
-		return nil, fs.ErrNotExist
+		return nil, Object{}, err
 	}
-	if errors.Is(syscall.Flock(int(f.Fd()), syscall.LOCK_SH|syscall.LOCK_NB), syscall.EWOULDBLOCK) {
-		_ = f.Close()
-		return nil, errInUse
-	}
-	if _, err := f.Seek(offset, io.SeekStart); err != nil {
-		_ = f.Close()
-		return nil, err
-	}
-	return f, nil
+	return f, Object{Size: info.Size(), ModTime: info.ModTime()}, nil
 }
 
 func (d *directoryBackend) stat(_ context.Context, key string) (Object, error) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"time"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/advice"
@@ -55,7 +56,7 @@ func ReasonOf(err error) Reason {
 	return Unknown
 }
 
-// IsTransient reports whether a retry may succeed after err.
+// IsTransient reports whether a later attempt of a whole operation may succeed. The store has already repeated the request.
 func IsTransient(err error) bool {
 	e, ok := errors.AsType[*Error](err)
 	if !ok || errors.Is(err, context.Canceled) {
@@ -77,6 +78,17 @@ type fault struct {
 	cause, detail string
 	// advice is empty if the reason determines it.
 	advice []advice.Advice
+
+	// isFinal is true if the same request would fail again, although the reason is a transient one.
+	isFinal bool
+	// isThrottling is true if the store asks for fewer requests. retryAfter is the pause that it asks for, or zero.
+	isThrottling bool
+	retryAfter   time.Duration
+}
+
+// isRepeatable reports whether the same request may succeed later.
+func (f fault) isRepeatable() bool {
+	return (f.reason == Unreachable || f.reason == Interrupted) && !f.isFinal
 }
 
 // because returns the fault with a more specific cause.

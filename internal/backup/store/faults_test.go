@@ -34,7 +34,10 @@ const (
 	azureAccount = "quorate"
 )
 
-func init() { maxRetryDelay = 10 * time.Millisecond }
+func init() {
+	maxRetryDelay, defaultPatience, firstAnswerTimeout = 20*time.Millisecond, 200*time.Millisecond, 5*time.Second
+	storeserver.HideMetadataServers()
+}
 
 var canaries = []string{
 	canaryKey, canarySecret, canaryToken, canaryAzure, strings.TrimRight(canaryAzure, "="), canarySAS,
@@ -372,7 +375,7 @@ func TestCredentialsRefused(t *testing.T) {
 // TestProvisionerKeys verifies that a request is sent and signed as the AWS variables in a Secret say, and that their values are redacted.
 func TestProvisionerKeys(t *testing.T) {
 	for token, region := range map[string]string{canaryToken: "", "": "from-spec"} {
-		headers := make(chan http.Header, maxAttempts)
+		headers := make(chan http.Header, 1)
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			headers <- r.Header
 			http.Error(w, "<Error><Code>InvalidRequest</Code><Message>"+canaryKey+canarySecret+token+"</Message></Error>", http.StatusBadRequest)

@@ -2,11 +2,15 @@ package store
 
 import (
 	"context"
+	"encoding/json"
+	"fmt"
 	"net/http"
+	"net/url"
+	"os"
 	"time"
 
+	"cloud.google.com/go/compute/metadata"
 	"cloud.google.com/go/storage"
-	"github.com/googleapis/gax-go/v2"
 	"gocloud.dev/blob/gcsblob"
 	"gocloud.dev/gcp"
 	"golang.org/x/oauth2"
@@ -14,10 +18,9 @@ import (
 	"google.golang.org/api/option"
 )
 
-func openGCS(ctx context.Context, loc location, creds secretFiles, client *http.Client, stallTimeout time.Duration) (backend, error) {
-	// Use the same HTTP client for the token server as for the store.
-	ctx = context.WithValue(ctx, oauth2.HTTPClient, client)
-	tokens, err := newGCSTokenSource(ctx, creds)
+func openGCS(ctx context.Context, loc location, creds secretFiles, clients httpClients) (backend, error) {
+	client := clients.store
+	tokens, err := newGCSTokenSource(ctx, creds, clients.identity)
 	if err != nil {
 		return nil, err
 	}
@@ -36,33 +39,18 @@ func openGCS(ctx context.Context, loc location, creds secretFiles, client *http.
 	}
 	var api *storage.Client
 	if bucket.As(&api) {
-		// By default the client retries forever.
-		api.SetRetry(storage.WithMaxAttempts(maxAttempts),
-			storage.WithBackoff(gax.Backoff{Initial: min(time.Second, maxRetryDelay), Max: maxRetryDelay, Multiplier: 2}))
+		api.SetRetry(storage.WithPolicy(storage.RetryNever)) // The transport repeats each request, also that of one chunk.
 	}
-	return &cloudBackend{bucket: bucket, closeConns: client.CloseIdleConnections, cancelOnReadError: true, beforeWrite: limitUploadRetries(stallTimeout)}, nil
+	return &cloudBackend{bucket: bucket, closeConns: client.CloseIdleConnections, cancelOnReadError: true}, nil
 }
 
-// limitUploadRetries returns a hook that limits the retries of an upload. By default, Google's client retries the
-// start of a conditional upload forever, and retries each chunk until a deadline.
-func limitUploadRetries(stallTimeout time.Duration) func(func(any) bool) error {
-	return func(as func(any) bool) error {
-		var object **storage.ObjectHandle
-		if as(&object) {
-			*object = (*object).Retryer(storage.WithPolicy(storage.RetryNever))
-		}
-		var writer *storage.Writer
-		if as(&writer) {
-			writer.ChunkRetryDeadline = 2 * stallTimeout
-		}
-		return nil
-	}
-}
-
-func newGCSTokenSource(ctx context.Context, creds secretFiles) (oauth2.TokenSource, error) {
+func newGCSTokenSource(ctx context.Context, creds secretFiles, client *http.Client) (oauth2.TokenSource, error) {
 	// The tokens outlive the call that opens the store.
-	ctx = context.WithoutCancel(ctx)
+	ctx = context.WithValue(context.WithoutCancel(ctx), oauth2.HTTPClient, client)
 	text := creds[fileGCS]
+	if text == nil && os.Getenv("GOOGLE_APPLICATION_CREDENTIALS") == "" {
+		return oauth2.ReuseTokenSource(nil, metadataTokenSource{metadata.NewClient(client)}), nil
+	}
 	if text == nil {
 		defaultCreds, err := google.FindDefaultCredentials(ctx, storage.ScopeReadWrite)
 		if err != nil {
@@ -76,4 +64,26 @@ func newGCSTokenSource(ctx context.Context, creds secretFiles) (oauth2.TokenSour
 		return nil, &Error{Reason: BadCredentials, Message: "the key " + fileGCS + " in the store's Secret is not that of a service account"}
 	}
 	return account.TokenSource(ctx), nil
+}
+
+// metadataTokenSource asks the metadata server for the pod's identity. The source in package google first asks metadata.OnGCE, which
+// keeps its answer for ever, although a new pod on GKE may not reach that server for some seconds.
+type metadataTokenSource struct{ client *metadata.Client }
+
+// Token implements oauth2.TokenSource.
+func (s metadataTokenSource) Token() (*oauth2.Token, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), firstAnswerTimeout)
+	defer cancel()
+
+	text, err := s.client.GetWithContext(ctx, "instance/service-accounts/default/token?scopes="+url.QueryEscape(storage.ScopeReadWrite))
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", errNoIdentity, err)
+	}
+
+	token := &oauth2.Token{}
+	if json.Unmarshal([]byte(text), token) != nil || token.AccessToken == "" {
+		return nil, errNoIdentity
+	}
+	token.Expiry = time.Now().Add(time.Duration(token.ExpiresIn) * time.Second)
+	return token, nil
 }

@@ -1,14 +1,16 @@
 package store
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
+	"time"
 )
 
-// Get opens an object for reading. The caller must close the reader. If the connection breaks, the reader reconnects
+// Get opens an object for reading, with one request. The caller must close the reader. If the connection breaks, the reader reconnects
 // and resumes at the same offset, as long as it makes progress.
 func (s *Store) Get(ctx context.Context, key string) (io.ReadCloser, Object, error) {
 	return s.GetFile(ctx, key)
@@ -23,14 +25,19 @@ type File interface {
 
 // GetFile opens an object as Get does, for random access.
 func (s *Store) GetFile(ctx context.Context, key string) (File, Object, error) {
-	o, err := s.Stat(ctx, key)
+	r := &resumingReader{ctx: ctx, store: s, key: key}
+	o, err := r.connect()
 	if err != nil {
 		return nil, Object{}, err
 	}
-	r := &resumingReader{ctx: ctx, store: s, key: key, size: o.Size}
-	if err := r.connect(); err != nil {
-		return nil, Object{}, err
+
+	if o.Size <= 0 { // A proxy may have removed the length from the response.
+		if o, err = s.Stat(ctx, key); err != nil {
+			_ = r.Close()
+			return nil, Object{}, err
+		}
 	}
+	o.Key, r.size = key, o.Size
 	return r, o, nil
 }
 
@@ -47,9 +54,6 @@ func (s *Store) GetBytes(ctx context.Context, key string, limit int64) ([]byte, 
 	return io.ReadAll(r)
 }
 
-// maxAttempts limits both the SDKs' attempts for one request and consecutive reconnects that deliver no data.
-const maxAttempts = 3
-
 // resumingReader reads an object, and reconnects when the connection breaks.
 type resumingReader struct {
 	ctx   context.Context
@@ -59,42 +63,51 @@ type resumingReader struct {
 
 	offset int64
 	body   io.ReadCloser
-	// failures counts the connection failures since data was last received.
-	failures int
-	err      error
+	// download is the context of body. If the connection has broken, its cause says how.
+	download context.Context
+	cancel   context.CancelCauseFunc
+	// retries is nil unless the connection has broken since data was last received.
+	retries *retries
+	err     error
 }
 
-func (r *resumingReader) connect() error {
+// connect replaces the body with one that begins at the offset.
+func (r *resumingReader) connect() (Object, error) {
 	fullKey, err := r.store.resolveKey(r.key)
 	if err != nil {
-		return err
+		return Object{}, err
 	}
-	if r.offset == r.size {
-		r.body = io.NopCloser(bytes.NewReader(nil))
-		return nil
-	}
-	body, err := r.store.backend.open(r.ctx, fullKey, r.offset)
+
+	_ = r.Close()
+	r.body = http.NoBody
+	r.download, r.cancel = context.WithCancelCause(r.ctx)
+	body, o, err := r.store.backend.open(context.WithValue(r.download, downloadKey{}, r.cancel), fullKey, r.offset)
 	if err != nil {
-		return r.store.diagnoseError(r.ctx, "read", r.key, withStallCause(r.ctx, err))
+		r.cancel(nil)
+		return Object{}, r.store.diagnoseError(r.ctx, "read", r.key, err)
 	}
 	r.body = body
-	return nil
+	return o, nil
 }
 
 // Read implements io.Reader. It returns io.EOF at the size that the object had when it was opened.
 func (r *resumingReader) Read(p []byte) (int, error) {
-	for r.err == nil {
+	for policy := r.store.policy; r.err == nil; {
+		attemptedAt := time.Now()
+		policy.beginWait()
 		n, err := r.body.Read(p)
-		r.offset += int64(n)
-		if n > 0 {
-			r.failures = 0
+		policy.endWait()
+
+		if r.offset += int64(n); n > 0 {
+			r.retries = nil
+			policy.recordProgress()
 		}
 		switch {
-		case r.offset > r.size, errors.Is(err, io.EOF) && r.offset == r.size:
+		case r.offset > r.size, err != nil && r.offset == r.size:
 			// If the object has grown, the caller's checksum comparison detects it.
 			r.err = io.EOF
 		case err != nil:
-			r.err = r.reconnect(err)
+			r.err = r.reconnect(err, attemptedAt)
 		}
 		if n > 0 {
 			return n, nil
@@ -109,9 +122,8 @@ func (r *resumingReader) ReadAt(p []byte, offset int64) (n int, err error) {
 		return 0, io.EOF
 	}
 	if offset != r.offset {
-		_ = r.body.Close()
 		r.offset = offset
-		r.err = r.connect()
+		_, r.err = r.connect()
 	}
 	if n, err = io.ReadFull(r, p); err != nil {
 		return n, r.err
@@ -119,18 +131,29 @@ func (r *resumingReader) ReadAt(p []byte, offset int64) (n int, err error) {
 	return n, nil
 }
 
-// reconnect opens a new connection. It returns cause, translated, if no retry is allowed.
-func (r *resumingReader) reconnect(cause error) error {
+// reconnect opens a new connection. It returns cause, translated, if the policy allows none.
+func (r *resumingReader) reconnect(cause error, attemptedAt time.Time) error {
 	if errors.Is(cause, io.EOF) {
 		cause = io.ErrUnexpectedEOF
 	}
-	err := r.store.translateError("read", r.key, withStallCause(r.ctx, cause))
-	if r.failures++; r.failures > maxAttempts || r.ctx.Err() != nil || !IsTransient(err) {
-		return err
+	cause = cmp.Or(context.Cause(r.download), cause)
+	if r.retries == nil {
+		r.retries = r.store.policy.begin()
 	}
-	_ = r.body.Close()
-	return r.connect()
+
+	failure := classify(cause)
+	if !failure.isRepeatable() || r.ctx.Err() != nil || !r.retries.awaitNext(r.ctx, failure, attemptedAt) {
+		return r.store.translateError("read", r.key, cmp.Or(r.ctx.Err(), cause))
+	}
+	_, err := r.connect()
+	return err
 }
 
 // Close implements io.Closer.
-func (r *resumingReader) Close() error { return r.body.Close() }
+func (r *resumingReader) Close() error {
+	if r.body == nil {
+		return nil
+	}
+	defer r.cancel(nil)
+	return r.body.Close()
+}

@@ -31,6 +31,8 @@ type Options struct {
 	Credentials string
 	// StallTimeout is how long a connection may make no progress. The default is 30 s.
 	StallTimeout time.Duration
+	// Patience is how long failed requests are repeated while none makes progress. The default is 90 s.
+	Patience time.Duration
 }
 
 const defaultStallTimeout = 30 * time.Second

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"encoding/xml"
 	"errors"
 	"fmt"
 	"net/http"
@@ -50,14 +49,9 @@ func extractResponse(err error) (r errorResponse, ok bool) {
 	return r, r.status != 0 || r.code != ""
 }
 
-// readAzureMessage returns the first line of the message. The other lines have the request's ID and time.
 func readAzureMessage(response *http.Response) string {
-	var document struct{ Message string }
-	if body, err := runtime.Payload(response); err != nil || xml.Unmarshal(body, &document) != nil {
-		return ""
-	}
-	line, _, _ := strings.Cut(document.Message, "\n")
-	return line
+	body, _ := runtime.Payload(response) // The status is useful without the body too.
+	return parseErrorDocument(body).message
 }
 
 var (

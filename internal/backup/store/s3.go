@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
-	"github.com/aws/aws-sdk-go-v2/aws/retry"
 	"github.com/aws/aws-sdk-go-v2/config"
 	"github.com/aws/aws-sdk-go-v2/credentials"
 	"github.com/aws/aws-sdk-go-v2/service/s3"
@@ -18,8 +17,8 @@ import (
 
 const defaultRegion = "us-east-1"
 
-func openS3(ctx context.Context, o Options, loc location, creds secretFiles, client *http.Client) (backend, error) {
-	cfg, err := loadS3Config(ctx, o, creds, client)
+func openS3(ctx context.Context, o Options, loc location, creds secretFiles, clients httpClients) (backend, error) {
+	cfg, err := loadS3Config(ctx, o, creds, clients.identity)
 	if err != nil {
 		return nil, err
 	}
@@ -29,6 +28,7 @@ func openS3(ctx context.Context, o Options, loc location, creds secretFiles, cli
 		cfg.ResponseChecksumValidation = aws.ResponseChecksumValidationWhenRequired
 	}
 	api := s3.NewFromConfig(cfg, func(options *s3.Options) {
+		options.HTTPClient, options.Retryer = clients.store, aws.NopRetryer{}
 		options.UsePathStyle = loc.endpoint != ""
 		if o.PathStyle != nil {
 			options.UsePathStyle = *o.PathStyle
@@ -47,7 +47,7 @@ func openS3(ctx context.Context, o Options, loc location, creds secretFiles, cli
 		return nil, err
 	}
 	return &cloudBackend{
-		bucket: bucket, closeConns: client.CloseIdleConnections, beforeWrite: uploads.configureUpload, abortUploadsFn: newS3UploadAborter(api, loc.bucket),
+		bucket: bucket, closeConns: clients.store.CloseIdleConnections, beforeWrite: uploads.configureUpload, abortUploadsFn: newS3UploadAborter(api, loc.bucket),
 	}, nil
 }
 
@@ -59,7 +59,7 @@ func loadS3Config(ctx context.Context, o Options, creds secretFiles, client *htt
 	if key != "" {
 		// With static credentials, the environment's configuration is ignored.
 		return aws.Config{
-			Region: cmp.Or(o.Region, defaultRegion), HTTPClient: client, Logger: logging.Nop{}, Retryer: newS3Retryer,
+			Region: cmp.Or(o.Region, defaultRegion), HTTPClient: client, Logger: logging.Nop{},
 			Credentials: credentials.NewStaticCredentialsProvider(key, secret, creds.get(fileSessionToken)),
 		}, nil
 	}
@@ -67,18 +67,12 @@ func loadS3Config(ctx context.Context, o Options, creds secretFiles, client *htt
 		return aws.Config{}, newLocationError("the variable AWS_CA_BUNDLE is not supported, unlike SSL_CERT_FILE and ca.crt in the store's Secret")
 	}
 	options := []func(*config.LoadOptions) error{
-		config.WithHTTPClient(client), config.WithLogger(logging.Nop{}), config.WithRetryer(newS3Retryer), config.WithDefaultRegion(defaultRegion),
+		config.WithHTTPClient(client), config.WithLogger(logging.Nop{}), config.WithDefaultRegion(defaultRegion),
 	}
 	if o.Region != "" {
 		options = append(options, config.WithRegion(o.Region))
 	}
 	return config.LoadDefaultConfig(ctx, options...)
-}
-
-func newS3Retryer() aws.Retryer {
-	return retry.NewStandard(func(o *retry.StandardOptions) {
-		o.MaxAttempts, o.MaxBackoff = maxAttempts, maxRetryDelay
-	})
 }
 
 // newS3UploadAborter returns a function that aborts unfinished multipart uploads. S3 otherwise keeps their parts and

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/feature/s3/transfermanager"
@@ -15,6 +16,9 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/s3/types"
 	smithyhttp "github.com/aws/smithy-go/transport/http"
 )
+
+// abortTimeout leaves a Job that was told to stop the time to write its result.
+const abortTimeout = 5 * time.Second
 
 // s3UploadClient adapts the requests of an upload to the store and to the rules of its bucket. See decision 0062.
 type s3UploadClient struct {
@@ -93,6 +97,18 @@ func (c *s3UploadClient) CompleteMultipartUpload(
 		return err
 	})
 	return out, err
+}
+
+// AbortMultipartUpload implements transfermanager.S3APIClient. It never fails, because the manager would report that in place of the
+// upload's own error. The permission is optional, and the check of the store finds what is left.
+func (c *s3UploadClient) AbortMultipartUpload(
+	ctx context.Context, in *s3.AbortMultipartUploadInput, options ...func(*s3.Options),
+) (*s3.AbortMultipartUploadOutput, error) {
+	ctx, cancel := context.WithTimeout(ctx, abortTimeout)
+	defer cancel()
+
+	_, _ = c.Client.AbortMultipartUpload(ctx, in, options...)
+	return &s3.AbortMultipartUploadOutput{}, nil
 }
 
 // writeConditionally calls write with the condition, which may be nil. If the store does not understand the request,

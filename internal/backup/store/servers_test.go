@@ -3,6 +3,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -16,6 +17,7 @@ import (
 	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob"
 	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/container"
 	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/sas"
@@ -186,13 +188,14 @@ func testStoreFull(t *testing.T, fixture storeFixture, size int, want ...Reason)
 	}
 }
 
-func TestGoogle(t *testing.T) {
-	cert := newCertificate(t)
+// startGoogle starts fake-gcs-server with a bucket. It tells clients to continue uploads at externalURL, unless that is empty.
+func startGoogle(t *testing.T, cert *storeserver.Certificate, externalURL string) storeFixture {
+	t.Helper()
 	certificate, key := writePEMFiles(t, cert)
 	port := freeport.Port(t)
 	endpoint := "https://127.0.0.1:" + port
 	startServer(t, port, "", nil, storeserver.FindBinary(t, "fake-gcs-server"), "-scheme", "https", "-host", "127.0.0.1", "-port", port,
-		"-public-host", "127.0.0.1:"+port, "-external-url", endpoint,
+		"-public-host", "127.0.0.1:"+port, "-external-url", cmp.Or(externalURL, endpoint),
 		"-cert-location", certificate, "-private-key-location", key, "-filesystem-root", t.TempDir(), "-log-level", "warn")
 	fixture := storeFixture{
 		options: Options{
@@ -206,6 +209,12 @@ func TestGoogle(t *testing.T) {
 		t.Fatalf("make the bucket: %v", err)
 	}
 	_ = resp.Body.Close()
+	return fixture
+}
+
+func TestGoogle(t *testing.T) {
+	cert := newCertificate(t)
+	fixture := startGoogle(t, cert, "")
 	runConformanceSuite(t, fixture)
 	testMisconfiguration(t, fixture, false)
 	testProxy(t, fixture)
@@ -217,13 +226,14 @@ func TestGoogle(t *testing.T) {
 	})
 }
 
-func TestAzure(t *testing.T) {
-	cert := newCertificate(t)
+// startAzure starts Azurite with a container. Like a region, it refuses an API version that it does not know.
+func startAzure(t *testing.T, cert *storeserver.Certificate) (storeFixture, *container.Client) {
+	t.Helper()
 	certificate, key := writePEMFiles(t, cert)
 	port := freeport.Port(t)
 	startServer(t, port, "", []string{"AZURITE_ACCOUNTS=" + azureAccount + ":" + canaryAzure},
 		"node", storeserver.FindBinary(t, "azurite/node_modules/azurite/dist/src/blob/main.js"),
-		"--blobHost", "127.0.0.1", "--blobPort", port, "--location", t.TempDir(), "--silent", "--skipApiVersionCheck",
+		"--blobHost", "127.0.0.1", "--blobPort", port, "--location", t.TempDir(), "--silent",
 		"--disableTelemetry", "--disableProductStyleUrl", "--cert", certificate, "--key", key)
 	fixture := storeFixture{
 		options: Options{
@@ -232,7 +242,12 @@ func TestAzure(t *testing.T) {
 		},
 		canaries: canaries,
 	}
-	containerClient := createAzureContainer(t, fixture, newTrustingClient(t, cert))
+	return fixture, createAzureContainer(t, fixture, newTrustingClient(t, cert))
+}
+
+func TestAzure(t *testing.T) {
+	cert := newCertificate(t)
+	fixture, containerClient := startAzure(t, cert)
 	runConformanceSuite(t, fixture)
 	testMisconfiguration(t, fixture, false)
 	testProxy(t, fixture)
@@ -289,7 +304,7 @@ func createAzureContainer(t *testing.T, fixture storeFixture, client *http.Clien
 	sharedKey, err := azblob.NewSharedKeyCredential(azureAccount, canaryAzure)
 	must(t, err)
 	containerClient, err := container.NewClientWithSharedKeyCredential(fixture.options.Endpoint+"/bucket", sharedKey,
-		&container.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: client}})
+		&container.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: client, PerCallPolicies: []policy.Policy{azureVersionPolicy{}}}})
 	must(t, err)
 	_, err = containerClient.Create(t.Context(), nil)
 	must(t, err)

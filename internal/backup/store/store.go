@@ -17,16 +17,18 @@ type Object struct {
 	Key     string
 	Size    int64
 	ModTime time.Time
-	// Tag changes whenever the object changes, like an ETag. It is empty in listings.
+	// Tag changes whenever the object changes, like an ETag. Only Stat sets it.
 	Tag string
 }
 
 // Store is a client for the objects below one prefix of a bucket or volume.
 type Store struct {
-	location     location
-	backend      backend
-	redactor     *strings.Replacer
-	stallTimeout time.Duration
+	location location
+	backend  backend
+	redactor *strings.Replacer
+	policy   *retryPolicy
+	// checkedAt is when a listing last showed that the bucket exists, in Unix nanoseconds.
+	checkedAt atomic.Int64
 	// bytesTransferred counts the bytes sent and received over the network.
 	bytesTransferred atomic.Int64
 }
@@ -36,8 +38,8 @@ type Store struct {
 type backend interface {
 	// put stores all of src, or nothing.
 	put(ctx context.Context, key string, ifAbsent bool, src io.Reader) error
-	// open reads from offset to the end.
-	open(ctx context.Context, key string, offset int64) (io.ReadCloser, error)
+	// open reads from offset to the end, with one request. The size is that of the whole object, and not positive if it is unknown.
+	open(ctx context.Context, key string, offset int64) (io.ReadCloser, Object, error)
 	stat(ctx context.Context, key string) (Object, error)
 	// list calls yield for each object whose key starts with prefix, until yield returns false.
 	list(ctx context.Context, prefix string, pageSize int, yield func(Object) bool) error
@@ -67,8 +69,9 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 	if o.StallTimeout <= 0 {
 		o.StallTimeout = defaultStallTimeout
 	}
-	s := &Store{location: loc, redactor: creds.newRedactor(), stallTimeout: o.StallTimeout}
+	s := &Store{location: loc, redactor: creds.newRedactor(), policy: &retryPolicy{patience: cmp.Or(o.Patience, defaultPatience)}}
 	if loc.scheme == schemeFile {
+		s.policy.recordAnswer()
 		s.backend, err = openDirectory(loc.bucket)
 		return s, s.translateError("open", "", err)
 	}
@@ -76,13 +79,15 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
+	repeating := withRetries(client, s.policy, o.StallTimeout)
 	switch loc.scheme {
 	case schemeS3:
-		s.backend, err = openS3(ctx, o, loc, creds, client)
-	case schemeGCS:
-		s.backend, err = openGCS(ctx, loc, creds, client, o.StallTimeout)
+		s.backend, err = openS3(ctx, o, loc, creds, httpClients{store: repeating, identity: client})
+	case schemeGCS: // Unlike the other two, Google's libraries do not repeat a request for a token.
+		identity := withRetries(client, &retryPolicy{patience: s.policy.patience}, o.StallTimeout)
+		s.backend, err = openGCS(ctx, loc, creds, httpClients{store: repeating, identity: identity})
 	case schemeAzure:
-		s.backend, err = openAzure(ctx, loc, creds, client)
+		s.backend, err = openAzure(ctx, loc, creds, httpClients{store: repeating, identity: client})
 	}
 	if err != nil {
 		return nil, s.translateError("open", "", err)
@@ -109,9 +114,27 @@ func (s *Store) URL(key string) string {
 
 // Check lists one object, to verify that the bucket exists, the certificate is trusted and the credentials allow reading.
 func (s *Store) Check(ctx context.Context) error {
-	return s.translateError(opList, "", s.callWithTimeout(ctx, func(ctx context.Context) error {
-		return s.backend.list(ctx, s.location.prefix, 1, func(Object) bool { return false })
-	}))
+	err := s.backend.list(ctx, s.location.prefix, 1, func(Object) bool { return false })
+	if err == nil {
+		s.checkedAt.Store(time.Now().UnixNano())
+	}
+	return s.translateError(opList, "", err)
+}
+
+// IsRemote is false for a directory. Only a remote store has latency that parallel requests can hide.
+func (s *Store) IsRemote() bool { return s.location.scheme != schemeFile }
+
+// Trouble returns a clause that says why requests are delayed at the moment, or "". The calls themselves fail only much later.
+func (s *Store) Trouble() string {
+	switch failure, silence := s.policy.findTrouble(); {
+	case failure.isThrottling:
+		return s.describeFault(failure.because("the store is throttling"))
+	case failure.reason != "":
+		return s.describeFault(failure)
+	case silence >= slowAfter:
+		return fmt.Sprintf("the store is slow, and has not answered for %s", silence.Truncate(time.Second))
+	}
+	return ""
 }
 
 // Stat returns an object's metadata, or an error with reason NotFound if it does not exist.
@@ -120,18 +143,15 @@ func (s *Store) Stat(ctx context.Context, key string) (Object, error) {
 	if err != nil {
 		return Object{}, err
 	}
-	var o Object
-	err = s.callWithTimeout(ctx, func(ctx context.Context) (err error) {
-		o, err = s.backend.stat(ctx, fullKey)
-		return err
-	})
+
+	o, err := s.backend.stat(ctx, fullKey)
 	o.Key = key
 	return o, s.diagnoseError(ctx, "read", key, err)
 }
 
 // List calls yield for each object whose key starts with prefix, in no particular order, until yield returns false.
 func (s *Store) List(ctx context.Context, prefix string, yield func(Object) bool) error {
-	err := s.backend.list(ctx, s.location.prefix+prefix, listPageSize, func(o Object) bool {
+	err := s.backend.list(ctx, s.location.prefix+prefix, ListPageSize, func(o Object) bool {
 		o.Key = strings.TrimPrefix(o.Key, s.location.prefix)
 		return yield(o)
 	})
@@ -148,8 +168,8 @@ func (s *Store) ListDirectories(ctx context.Context, prefix string) ([]string, e
 	return names, s.translateError(opList, prefix, err)
 }
 
-// listPageSize is the number of objects in one list request.
-const listPageSize = 1000
+// ListPageSize is the number of objects in one list request.
+const ListPageSize = 1000
 
 // Delete removes an object. A missing object is not an error.
 func (s *Store) Delete(ctx context.Context, key string) error {
@@ -157,7 +177,7 @@ func (s *Store) Delete(ctx context.Context, key string) error {
 	if err != nil {
 		return err
 	}
-	err = s.diagnoseError(ctx, opDelete, key, s.callWithTimeout(ctx, func(ctx context.Context) error { return s.backend.remove(ctx, fullKey) }))
+	err = s.diagnoseError(ctx, opDelete, key, s.backend.remove(ctx, fullKey))
 	if ReasonOf(err) == NotFound {
 		return nil
 	}
@@ -179,20 +199,18 @@ func (s *Store) resolveKey(key string) (string, error) {
 	return s.location.prefix + key, nil
 }
 
-// callWithTimeout runs a request that transfers little data. It needs a timeout because the SDKs retry on their own,
-// some of them forever.
-func (s *Store) callWithTimeout(ctx context.Context, call func(context.Context) error) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, 3*s.stallTimeout, errStalled)
-	defer cancel()
-	return withStallCause(ctx, call(ctx))
-}
-
 // diagnoseError translates err, and calls Check to find the cause if the response is ambiguous. Not every store
 // distinguishes a missing object from a missing bucket, and S3 returns no error code for a rejected HEAD request.
 func (s *Store) diagnoseError(ctx context.Context, op, key string, err error) error {
 	storeErr := s.translateError(op, key, err)
-	if reason := ReasonOf(storeErr); storeErr == nil || reason != NotFound && reason != AccessDenied && reason != Refused && reason != Unknown {
-		return storeErr
+	if storeErr == nil {
+		return nil
 	}
-	return cmp.Or(s.Check(ctx), storeErr)
+
+	const checkValidity = 5 * time.Second
+	bucketExists := s.IsRemote() && time.Since(time.Unix(0, s.checkedAt.Load())) < checkValidity
+	if reason := ReasonOf(storeErr); reason == NotFound && !bucketExists || reason == AccessDenied || reason == Refused || reason == Unknown {
+		return cmp.Or(s.Check(ctx), storeErr)
+	}
+	return storeErr
 }

@@ -13,10 +13,14 @@ import (
 	"time"
 )
 
-// maxRetryDelay is the SDKs' longest backoff. It is a variable so that tests can shorten it.
-var maxRetryDelay = 5 * time.Second
+const (
+	// tlsRecordBytes is the most that TLS reads or writes at a time.
+	tlsRecordBytes = 16 << 10
+	// maxConnections has a reserve, because a download keeps its connection after it has left the limiter.
+	maxConnections = MaxParallelRequests + 16
+)
 
-// newHTTPClient returns the client that all SDKs use. It trusts the system's CAs and the configured ones, and times
+// newHTTPClient returns a client without retries. It trusts the system's CAs and the configured ones, and times
 // out connections that make no progress.
 func newHTTPClient(o Options, creds secretFiles, bytesTransferred *atomic.Int64) (*http.Client, error) {
 	roots, err := loadRootCAs(creds[fileCA])
@@ -38,12 +42,13 @@ func newHTTPClient(o Options, creds secretFiles, bytesTransferred *atomic.Int64)
 			}
 			return &stallTimeoutConn{Conn: conn, timeout: o.StallTimeout, bytesTransferred: bytesTransferred}, nil
 		},
-		TLSClientConfig:     &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots},
+		TLSClientConfig:     &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots, ClientSessionCache: tls.NewLRUClientSessionCache(0)},
 		TLSHandshakeTimeout: min(o.StallTimeout, 10*time.Second),
 		IdleConnTimeout:     o.StallTimeout,
-		MaxIdleConnsPerHost: 64, // as many as the search of a whole store uses at once
-		WriteBufferSize:     64 << 10,
-		ReadBufferSize:      64 << 10,
+		MaxConnsPerHost:     maxConnections,
+		MaxIdleConnsPerHost: maxConnections,
+		WriteBufferSize:     tlsRecordBytes,
+		ReadBufferSize:      tlsRecordBytes,
 		// A store that refuses an upload during its body may close the connection, and its response would be lost.
 		ExpectContinueTimeout: time.Second,
 		// Objects must arrive exactly as they are stored.
@@ -63,7 +68,7 @@ type guardedTransport struct{ *http.Transport }
 func (t guardedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	response, err := t.Transport.RoundTrip(r)
 	if tunnelErr, ok := errors.AsType[tunnelError](err); ok && tunnelErr.isDenial() {
-		// The SDKs retry errors, and some drop their type. They all pass this status on.
+		// Some SDKs drop the type of an error. They all pass this status on.
 		return &http.Response{StatusCode: http.StatusProxyAuthRequired, Header: http.Header{}, Body: http.NoBody, Request: r}, nil
 	}
 	if err != nil || response.StatusCode < http.StatusMultipleChoices {

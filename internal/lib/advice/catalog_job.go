@@ -84,7 +84,9 @@ var (
 
 // The pod of a Job does not run, or does not finish.
 var (
-	RaiseJobMemory   = define("RaiseJobMemory", "Raise the memory in {field}.resources of the {kind}")
+	RaiseJobMemory  = define("RaiseJobMemory", "Raise the memory in {field}.resources of the {kind}")
+	RaiseJobStorage = define("RaiseJobStorage", "Request more ephemeral-storage in {field}.resources of the {kind}. "+
+		"The Job needs twice the size of the database, and room for the writes since its backup")
 	FreeJobDisk      = define("FreeJobDisk", "Free disk space on the node, or choose another node in {field}.nodeSelector of the {kind}")
 	CheckBackupImage = define("CheckBackupImage", "Check that the nodes can pull the operator's --backup-image, "+
 		"and that it is of the same release as the operator and the plugin")

@@ -25,7 +25,8 @@ var (
 	ReinstallQuorate    = define("ReinstallQuorate", "Install the release of Quorate that wrote this volume, and restart the member")
 	FixVolumePermission = define("FixVolumePermission", "Use a StorageClass that applies the pod's fsGroup, such as local-path on minikube with several nodes",
 		see("docs/volumes.md#permission-denied"))
-	SpreadMembers = define("SpreadMembers", "To survive the loss of a node, add nodes and spread the members. On a single node, one member is as safe as three",
+	SpreadMembers = define("SpreadMembers", "To survive the loss of a node, spread the members over more nodes. "+
+		"An autoscaler adds a node only for a pending pod, so raise its minimum number of nodes. On a single node, one member is as safe as three",
 		see("docs/volumes.md#spreading-members"))
 	ProtectLocalVolume = define("ProtectLocalVolume", "Move the member before you retire that node", see("docs/volumes.md#one-member-on-a-local-volume"))
 

@@ -25,14 +25,21 @@ func FormatBytes(n int64) string {
 	return fmt.Sprintf("%.1f %ciB", value, units[unit])
 }
 
-// WithProgress appends a sentence such as "Copied 819 MiB of 2.0 GiB (40%), about 35s left." to a message, unless p is nil or has no size.
+// WithProgress appends sentences such as "Copied 819 MiB of 2.0 GiB (40%), about 35s left." to a message. p may be nil.
 func WithProgress(message string, p *v1alpha1.Progress) string {
-	if p == nil || p.TotalBytes <= 0 {
+	if p == nil {
 		return message
 	}
-	text := fmt.Sprintf("%s Copied %s of %s (%d%%)", message, FormatBytes(p.CopiedBytes), FormatBytes(p.TotalBytes), p.Percent)
-	if p.RemainingSeconds > 0 {
-		text += fmt.Sprintf(", about %s left", time.Duration(p.RemainingSeconds)*time.Second)
+
+	if p.TotalBytes > 0 {
+		message += fmt.Sprintf(" Copied %s of %s (%d%%)", FormatBytes(p.CopiedBytes), FormatBytes(p.TotalBytes), p.Percent)
+		if p.RemainingSeconds > 0 {
+			message += fmt.Sprintf(", about %s left", time.Duration(p.RemainingSeconds)*time.Second)
+		}
+		message += "."
 	}
-	return strings.TrimPrefix(text, " ") + "."
+	if p.Activity != "" {
+		message += " " + p.Activity
+	}
+	return strings.TrimPrefix(message, " ")
 }

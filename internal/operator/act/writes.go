@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/etcdsettings"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -21,7 +22,11 @@ func (a *Actor) createIfMissing(ctx context.Context, o client.Object, options ..
 
 // JobInputs returns the inputs for a Job of the observed cluster, whose ServiceAccount was checked. See resource.JobDefaults.
 func (a *Actor) JobInputs(c *v1alpha1.EtcdCluster, backups ...*v1alpha1.EtcdBackup) resource.JobInputs {
-	return resource.JobInputs{BackupImage: a.BackupImage, ProxyEnv: a.ProxyEnv, Defaults: resource.JobDefaults(c, backups...)}
+	in := resource.JobInputs{BackupImage: a.BackupImage, ProxyEnv: a.ProxyEnv, Defaults: resource.JobDefaults(c, backups...)}
+	if c != nil {
+		in.DatabaseBytes = etcdsettings.QuotaBackendBytes(c.Spec)
+	}
+	return in
 }
 
 // CreateJob creates a Job unless it exists.

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/podstatus"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -61,6 +62,10 @@ func (p JobPod) decodeSuccess() *backupformat.Result {
 // decodeFailure returns the cause of a failure, or nil. An interruption is the cause only if there is no other,
 // because a pod is stopped when one container has failed.
 func (p JobPod) decodeFailure() *backupformat.Result {
+	if eviction := backuppod.ExplainEviction(p.Pod); eviction != nil {
+		return eviction
+	}
+
 	var interrupted *backupformat.Result
 	for _, name := range p.own {
 		terminated := podstatus.Container(p.Pod, name).State.Terminated

@@ -12,8 +12,10 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/plan/state"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // TestCauseOutlivesTheDeadline verifies that a pod interrupted by the Job's deadline does not hide why earlier pods failed.
@@ -168,5 +170,31 @@ func newJobMeta(name string, owner metav1.Object, ownerKind string) metav1.Objec
 	return metav1.ObjectMeta{
 		Name: name, Namespace: "prod", Labels: map[string]string{batchv1.JobNameLabel: "save"},
 		OwnerReferences: []metav1.OwnerReference{{Kind: ownerKind, Name: owner.GetName(), UID: owner.GetUID(), Controller: new(true)}},
+	}
+}
+
+// TestEvictedJobIsExplained verifies that the kubelet's cause is reported, whatever the container has left.
+func TestEvictedJobIsExplained(t *testing.T) {
+	stopped := string(backupformat.Result{Reason: backupformat.Interrupted, Message: "told to stop"}.Encode())
+	for _, c := range []struct {
+		cause, left string
+		want        advice.Advice
+	}{
+		{"Pod ephemeral local storage usage exceeds the total limit of containers 1Gi. ", "", advice.RaiseJobStorage},
+		{`Usage of EmptyDir volume "scratch" exceeds the limit "1Gi". `, stopped, advice.RaiseJobStorage},
+		{"The node was low on resource: memory. ", stopped, advice.RaiseJobMemory},
+	} {
+		job := newSaveJob()
+		job.Status.Conditions = []batchv1.JobCondition{{Type: batchv1.JobFailed, Status: corev1.ConditionTrue}}
+		pod := &corev1.Pod{ObjectMeta: newJobMeta("a", job, "Job"), Status: corev1.PodStatus{
+			Phase: corev1.PodFailed, Reason: "Evicted", Message: c.cause, ContainerStatuses: []corev1.ContainerStatus{{
+				Name: resource.OwnContainers(job)[0], State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 137, Message: c.left}},
+			}},
+		}}
+
+		j := observeSaveJob(t, job, pod)
+		if !strings.Contains(j.Failure.Text, "evicted its pod ("+strings.TrimRight(c.cause, ". ")+")") || len(j.Advice) == 0 || j.Advice[0].Name != c.want.Name {
+			t.Errorf("%s: %+v", c.cause, j)
+		}
 	}
 }

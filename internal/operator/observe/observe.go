@@ -21,6 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
+	"github.com/quorate/quorate/internal/lib/etcdsettings"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
@@ -40,6 +41,8 @@ type Observer struct {
 	DryRun client.Writer
 	// Certificates caches which cert-manager Certificates are Ready. If it is nil, they are read on every observation.
 	Certificates *CertificateCache
+	// JobLogs reads the progress of Jobs. If it is nil, none is shown.
+	JobLogs *JobLogs
 	// Renderer builds the desired objects of a cluster.
 	Renderer resource.Renderer
 	// Domains are the cluster DNS domains that certificates must cover.
@@ -223,7 +226,7 @@ func buildDesired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 	if d.MemberToReplace == 0 {
 		d.InvalidReplaceValue = bounds.Truncate(c.Annotations[v1alpha1.AnnotationReplace], 40)
 	}
-	d.StorageSize, d.NewVolumeQuota = c.Spec.Storage.Size.Value(), resource.QuotaBackendBytes(c.Spec)
+	d.StorageSize, d.NewVolumeQuota = c.Spec.Storage.Size.Value(), etcdsettings.QuotaBackendBytes(c.Spec)
 	d.QuotaFollowsVolume = c.Spec.Etcd.QuotaBackend == nil
 	if b := c.Status.Record.Bootstrap; b != nil && b.Restore != nil {
 		d.OriginUnchecked = b.Restore.OriginUnchecked

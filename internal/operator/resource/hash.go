@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcdsettings"
 )
 
 // restartInputs holds the user's settings that a member reads at startup. A new field must be omitted from the JSON
@@ -39,7 +40,7 @@ func newRestartInputs(spec v1alpha1.EtcdClusterSpec) restartInputs {
 	in := restartInputs{
 		Version:     spec.Version,
 		Etcd:        *spec.Etcd.DeepCopy(),
-		QuotaBytes:  QuotaBackendBytes(spec),
+		QuotaBytes:  etcdsettings.QuotaBackendBytes(spec),
 		PodTemplate: spec.PodTemplate,
 	}
 	in.securityInputs = newSecurityInputs(spec)

@@ -31,7 +31,7 @@ func (in JobInputs) newJob(owner jobOwner, name string, own v1alpha1.JobTemplate
 }
 
 func (in JobInputs) settings(own v1alpha1.JobTemplate) backuppod.Settings {
-	return backuppod.Settings{Image: in.BackupImage, Proxy: in.ProxyEnv, Defaults: in.Defaults, Job: own}
+	return backuppod.Settings{Image: in.BackupImage, Proxy: in.ProxyEnv, Defaults: in.Defaults, Job: own, DatabaseBytes: in.DatabaseBytes}
 }
 
 // failOnRefusal returns a policy that starts no further pod after a permanent failure. It names the containers, because

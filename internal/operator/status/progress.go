@@ -1,7 +1,11 @@
 package status
 
 import (
+	"k8s.io/utils/ptr"
+
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -36,4 +40,21 @@ func ProgressOf(t memberapi.Transfer, previous *v1alpha1.Progress) *v1alpha1.Pro
 		return previous
 	}
 	return p
+}
+
+// WithJobProgress adds what a Job reports to the status of its copy, which may be nil. While members send or receive the copy,
+// their figures are the exact ones, and only the store's trouble is added. The result is nil if there is nothing to show.
+func WithJobProgress(copying *v1alpha1.Progress, job backupformat.Progress) *v1alpha1.Progress {
+	p := ptr.Deref(copying, v1alpha1.Progress{})
+	if p.TotalBytes > 0 && p.Percent < 100 {
+		job = backupformat.Progress{Trouble: job.Trouble}
+	}
+	if p.TotalBytes == 0 && job.Total > 0 {
+		p.Percent = backuppod.Percent(job)
+	}
+
+	if p.Activity = backuppod.DescribeProgress(job); copying == nil && p.Activity == "" {
+		return nil
+	}
+	return &p
 }

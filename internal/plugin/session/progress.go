@@ -1,17 +1,61 @@
 package session
 
 import (
+	"fmt"
+	"strings"
+	"time"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/units"
 )
 
-// ProgressLine keeps a PollFunc from printing more than one line for each tenth of a copy.
-type ProgressLine struct{ shown *v1alpha1.Progress }
+// ProgressInterval is the time between two lines about long work. With the polls, no command is silent for five seconds.
+const ProgressInterval = 4 * time.Second
 
-// Format is units.WithProgress, but repeats the last figures until p is in another tenth, or has its first estimate.
+// ProgressLine keeps a PollFunc from printing more than one line for each tenth of a copy, or for each ProgressInterval.
+type ProgressLine struct {
+	shown   *v1alpha1.Progress
+	shownAt time.Time
+}
+
+// Format is units.WithProgress, but repeats the last figures until p has news.
 func (l *ProgressLine) Format(message string, p *v1alpha1.Progress) string {
-	if p == nil || l.shown == nil || p.Percent/10 != l.shown.Percent/10 || l.shown.RemainingSeconds == 0 && p.RemainingSeconds > 0 {
-		l.shown = p.DeepCopy()
+	if p == nil || l.shown == nil || l.hasNews(p) {
+		l.shown, l.shownAt = p.DeepCopy(), time.Now()
 	}
 	return units.WithProgress(message, l.shown)
+}
+
+func (l *ProgressLine) hasNews(p *v1alpha1.Progress) bool {
+	hasFirstEstimate := l.shown.RemainingSeconds == 0 && p.RemainingSeconds > 0
+	hasFirstActivity := l.shown.Activity == "" && p.Activity != ""
+	return p.Percent/10 != l.shown.Percent/10 || hasFirstEstimate || hasFirstActivity || time.Since(l.shownAt) >= ProgressInterval-PollInterval
+}
+
+// progressPrinter prints the progress of one wait.
+type progressPrinter struct {
+	session              *Session
+	isNeverSilent        bool
+	startedAt, printedAt time.Time
+	last                 string
+}
+
+// print prints progress that has changed. It leaves out the lines after the first if they are the previous ones, because a cause
+// changes more often than its advice.
+func (p *progressPrinter) print(progress string, isDone bool) {
+	text := progress
+	switch line, advice, _ := strings.Cut(progress, "\n"); {
+	case progress != "" && progress != p.last:
+		if strings.HasSuffix(p.last, "\n"+advice) {
+			text = line
+		}
+		p.last = progress
+	case p.isNeverSilent && !isDone && time.Since(p.printedAt) >= ProgressInterval:
+		text = fmt.Sprintf("Still waiting (%s so far).", time.Since(p.startedAt).Round(time.Second))
+	default:
+		return
+	}
+
+	p.printedAt = time.Now()
+	p.session.PrintLinef(p.session.Out, "%s  %s", p.printedAt.Format(time.TimeOnly), strings.TrimSuffix(text, "\n"))
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -24,6 +23,14 @@ type WaitOptions struct {
 	Timeout time.Duration
 	// Interval, unless it is zero, replaces PollInterval.
 	Interval time.Duration
+	// isNeverSilent repeats a sign of life while the progress does not change.
+	isNeverSilent bool
+}
+
+// NeverSilent returns options for work on a store, whose user could not tell a slow one from a command that hangs.
+func (w WaitOptions) NeverSilent() WaitOptions {
+	w.isNeverSilent = true
+	return w
 }
 
 // AddFlags registers --wait and --timeout.
@@ -67,7 +74,8 @@ func (s *Session) WaitFor(ctx context.Context, w WaitOptions, detachMessage stri
 		defer cancel()
 	}
 	var stalledSince time.Time
-	for lastProgress := ""; ; {
+	printer := progressPrinter{session: s, isNeverSilent: w.isNeverSilent, startedAt: time.Now(), printedAt: time.Now()}
+	for {
 		progress, done, err := poll(ctx)
 		switch {
 		case err == nil || ctx.Err() != nil:
@@ -81,9 +89,8 @@ func (s *Session) WaitFor(ctx context.Context, w WaitOptions, detachMessage stri
 		default:
 			progress = err.Error()
 		}
-		if progress != "" && progress != lastProgress && ctx.Err() == nil {
-			s.printProgress(progress, lastProgress)
-			lastProgress = progress
+		if ctx.Err() == nil {
+			printer.print(progress, done)
 		}
 		if done {
 			return nil
@@ -92,14 +99,6 @@ func (s *Session) WaitFor(ctx context.Context, w WaitOptions, detachMessage stri
 			return err
 		}
 	}
-}
-
-// printProgress leaves out the lines after the first if they are the previous ones, because a cause changes more often than its advice.
-func (s *Session) printProgress(progress, previous string) {
-	if line, advice, _ := strings.Cut(progress, "\n"); strings.HasSuffix(previous, "\n"+advice) {
-		progress = line
-	}
-	s.PrintLinef(s.Out, "%s  %s", time.Now().Format(time.TimeOnly), strings.TrimSuffix(progress, "\n"))
 }
 
 // sleepUntilNextPoll waits for the interval. It returns an error with detachMessage on timeout or Ctrl-C.

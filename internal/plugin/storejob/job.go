@@ -33,8 +33,9 @@ import (
 
 const (
 	// jobLifetime limits a Job whose pod never starts after the plugin was killed.
-	jobLifetime    = 12 * time.Hour
-	settingsAdvice = "To give the Job the labels, user, resources and placement that this namespace needs, set spec.job of the EtcdBackupStore"
+	jobLifetime       = 12 * time.Hour
+	startPollInterval = 200 * time.Millisecond
+	settingsAdvice    = "To give the Job the labels, user, resources and placement that this namespace needs, set spec.job of the EtcdBackupStore"
 )
 
 // Job is a temporary Job that listens for the plugin.
@@ -48,7 +49,7 @@ type Job struct {
 
 // NewJob returns a Job that is not created yet. Kubernetes deletes it if the plugin is killed.
 func (s *Settings) NewJob(sess *session.Session, operator v1alpha1.OperatorJobSettings, r backupformat.Request) *Job {
-	settings := backuppod.Settings{Image: operator.Image, Defaults: s.Defaults, Job: s.Job}
+	settings := backuppod.Settings{Image: operator.Image, Defaults: s.Defaults, Job: s.Job, DatabaseBytes: s.DatabaseBytes}
 	for _, name := range slices.Sorted(maps.Keys(operator.Proxy)) {
 		settings.Proxy = append(settings.Proxy, corev1.EnvVar{Name: name, Value: operator.Proxy[name]})
 	}
@@ -69,7 +70,8 @@ func (j *Job) Start(ctx context.Context, timeout time.Duration, greet func(conte
 	if err := j.sess.Create(ctx, j.Job); err != nil {
 		return fmt.Errorf("create the Job: %w. %s", err, settingsAdvice)
 	}
-	err := j.sess.WaitFor(ctx, session.WaitOptions{Wait: true, Timeout: timeout}, "The Job has not answered", func(ctx context.Context) (string, bool, error) {
+	wait := session.WaitOptions{Wait: true, Timeout: timeout, Interval: startPollInterval}.NeverSilent()
+	err := j.sess.WaitFor(ctx, wait, "The Job has not answered", func(ctx context.Context) (string, bool, error) {
 		running, delay, err := j.observe(ctx)
 		if j.Pod = running; running == nil {
 			return delay, false, err
@@ -114,6 +116,9 @@ func (j *Job) observe(ctx context.Context) (running *corev1.Pod, delay string, e
 		return nil, delay, err
 	}
 	pod := &pods.Items[0]
+	if eviction := backuppod.ExplainEviction(pod); eviction != nil {
+		return nil, "", exit.Errorf(exit.Failed, "%w", newFailure(backupformat.Failed, j.describeFailure(ctx, "", *eviction)))
+	}
 	switch state := podstatus.Container(pod, j.Spec.Template.Annotations[podstatus.DefaultContainerAnnotation]).State; {
 	case state.Terminated != nil:
 		return nil, "", exit.Errorf(exit.Failed, "%w", j.explainEnd(ctx, state.Terminated))

@@ -16,7 +16,6 @@ import (
 	"github.com/quorate/quorate/internal/backup/transfer"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/plugin/exit"
-	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
@@ -91,6 +90,7 @@ func (js *Jobs) connect(ctx context.Context, s Settings, timeout time.Duration) 
 		return nil, err
 	}
 	j.client.DescribeFailure = func(r backupformat.Result) string { return j.describeFailure(context.WithoutCancel(ctx), "", r) }
+	j.client.OnProgress = (&progressPrinter{out: sess.Out}).print
 	js.running = append(js.running, j)
 	return j, nil
 }
@@ -174,15 +174,13 @@ func (s *Selected) SaveTemporary(ctx context.Context, dir, pattern string) (stri
 	if err != nil {
 		return "", fmt.Errorf("%w. No file was written", err)
 	}
-	bar, client, start := output.NewBar(out), *j.client, time.Now()
+
 	if s.Point != nil {
 		selection.SHA256, selection.Point, selection.KeepHistory = "", s.Point, s.selection.KeepHistory
-		client.OnWait = func() {
-			fmt.Fprintf(out, "The Job is merging the backup and %d segments of the archive (%s so far).\n", s.Point.Segments, time.Since(start).Round(time.Second))
-		}
 	}
-	path, err := client.SaveSnapshot(ctx, selection, dir, pattern, bar.Set)
-	if bar.Erase(); err != nil {
+	setPercent, end := showDownload(out)
+	path, err := j.client.SaveSnapshot(ctx, selection, dir, pattern, setPercent)
+	if end(); err != nil {
 		return "", fmt.Errorf("%w. No file was written", j.explain(ctx, err))
 	}
 	return path, nil

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcdsettings"
 	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/lib/version"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -27,6 +28,8 @@ type Settings struct {
 	Store    *v1alpha1.EtcdBackupStore
 	Job      v1alpha1.JobTemplate
 	Defaults v1alpha1.PodTemplate
+	// DatabaseBytes is that of backuppod.Settings.
+	DatabaseBytes int64
 }
 
 // Settings returns the settings with which the operator's Jobs for a source access a store. The source may be empty.
@@ -34,7 +37,7 @@ func (inv *Inventory) Settings(source string, store *v1alpha1.EtcdBackupStore) S
 	source = inv.chooseModel(source, store)
 	s, c := Settings{Store: store}, inv.Cluster(source)
 	if b := inv.LastBackup(source); b != nil {
-		s.Job, s.Defaults = b.Spec.Job, ptr.Deref(b.Status.Record.JobDefaults, s.Defaults)
+		s.Job, s.Defaults, s.DatabaseBytes = b.Spec.Job, ptr.Deref(b.Status.Record.JobDefaults, s.Defaults), b.Status.SizeBytes
 	}
 	if schedule := inv.Schedule(source, store.Name); schedule != nil {
 		s.Job = schedule.Spec.Template.Job
@@ -43,7 +46,7 @@ func (inv *Inventory) Settings(source string, store *v1alpha1.EtcdBackupStore) S
 		s.Job = ptr.Deref(c.Spec.Bootstrap.Job, s.Job)
 	}
 	if c != nil {
-		s.Defaults = podsettings.JobDefaults(c.Spec)
+		s.Defaults, s.DatabaseBytes = podsettings.JobDefaults(c.Spec), etcdsettings.QuotaBackendBytes(c.Spec)
 	}
 	return s
 }

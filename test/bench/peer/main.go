@@ -21,6 +21,11 @@ type timing struct {
 }
 
 func main() {
+	if len(os.Args) == 3 && os.Args[1] == "bucket" {
+		fmt.Fprintln(os.Stderr, "peer:", serveBucket(os.Args[2]))
+		os.Exit(1)
+	}
+
 	t, err := run(os.Args[1:])
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "peer:", err)

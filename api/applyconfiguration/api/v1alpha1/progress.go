@@ -15,6 +15,8 @@ type ProgressApplyConfiguration struct {
 	TotalBytes *int64 `json:"totalBytes,omitempty"`
 	// Estimated time until the copy ends, at its mean rate so far. Not set if that is unknown.
 	RemainingSeconds *int32 `json:"remainingSeconds,omitempty"`
+	// What the Job reads from the store and how much of it, and why the store delays it. Text for people.
+	Activity *string `json:"activity,omitempty"`
 }
 
 // ProgressApplyConfiguration constructs a declarative configuration of the Progress type for use with
@@ -52,5 +54,13 @@ func (b *ProgressApplyConfiguration) WithTotalBytes(value int64) *ProgressApplyC
 // If called multiple times, the RemainingSeconds field is set to the value of the last call.
 func (b *ProgressApplyConfiguration) WithRemainingSeconds(value int32) *ProgressApplyConfiguration {
 	b.RemainingSeconds = &value
+	return b
+}
+
+// WithActivity sets the Activity field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Activity field is set to the value of the last call.
+func (b *ProgressApplyConfiguration) WithActivity(value string) *ProgressApplyConfiguration {
+	b.Activity = &value
 	return b
 }

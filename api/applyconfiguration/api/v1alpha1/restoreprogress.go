@@ -62,3 +62,11 @@ func (b *RestoreProgressApplyConfiguration) WithRemainingSeconds(value int32) *R
 	b.ProgressApplyConfiguration.RemainingSeconds = &value
 	return b
 }
+
+// WithActivity sets the Activity field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Activity field is set to the value of the last call.
+func (b *RestoreProgressApplyConfiguration) WithActivity(value string) *RestoreProgressApplyConfiguration {
+	b.ProgressApplyConfiguration.Activity = &value
+	return b
+}

@@ -12,7 +12,7 @@ import (
 
 // A step of a search ends after the segment that reaches one of these limits.
 const (
-	maxStepSegments = 256
+	maxStepSegments = 2048
 	maxStepBytes    = 256 << 20
 	enoughChanges   = 1000
 	// maxSegmentRevisions splits a segment with many small writes. It bounds the size of an answer.

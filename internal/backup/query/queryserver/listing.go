@@ -2,6 +2,8 @@ package queryserver
 
 import (
 	"context"
+	"fmt"
+	"path"
 	"slices"
 	"sort"
 	"sync"
@@ -9,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/job"
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
@@ -72,15 +75,23 @@ type listingCache struct {
 	startedAt, expiresAt time.Time
 }
 
-// list returns a listing that has started after notBefore. It reuses one for ten times as long as that took, because a week has
-// over 100,000 names.
+// list returns a listing that has started after notBefore. A week has over 100,000 names, so it reuses one for ten times as long as
+// that took, and lists only what continues it.
 func (a *clusterArchive) list(ctx context.Context, notBefore time.Time) (listing, error) {
 	a.cache.Lock()
 	defer a.cache.Unlock()
 	start := time.Now()
-	if a.cache.startedAt.After(notBefore) && start.Before(a.cache.expiresAt) {
-		return a.cache.listing, nil
+	if start.Before(a.cache.expiresAt) {
+		if a.cache.startedAt.After(notBefore) {
+			return a.cache.listing, nil
+		}
+		if a.cache.chain.end().Timeline == a.Timelines[0] {
+			a.cache.startedAt = start
+			err := a.extend(ctx, &a.cache.listing)
+			return a.cache.listing, err
+		}
 	}
+
 	inv, err := a.Reader.ReadInventory(ctx, a.Namespace+"/"+a.Cluster+"/")
 	if err != nil {
 		return listing{}, err
@@ -88,6 +99,24 @@ func (a *clusterArchive) list(ctx context.Context, notBefore time.Time) (listing
 	a.cache.listing = listing{inv.Segments, newChain(inv.Segments, a.Timelines), inv.Listing().Backups}
 	a.cache.startedAt, a.cache.expiresAt = start, time.Now().Add(10*time.Since(start))
 	return a.cache.listing, nil
+}
+
+// extend adds the segments that continue a listing. The name of each begins with the last revision of the one before it.
+func (a *clusterArchive) extend(ctx context.Context, l *listing) error {
+	for {
+		end := l.chain.end()
+		next, err := job.ListSegments(ctx, a.Reader.Store, fmt.Sprintf("%s/%d-", path.Dir(end.Key()), end.Last))
+		if next = next.Filter(func(n backupformat.SegmentName) bool { return n.Compare(end) > 0 }); len(next) == 0 {
+			return err
+		}
+
+		all := slices.Concat(l.all, next)
+		slices.SortFunc(all, backupformat.SegmentName.Compare)
+		l.all = slices.Compact(all)
+		if l.chain = newChain(l.all, a.Timelines); l.chain.end().Last == end.Last {
+			return nil
+		}
+	}
 }
 
 // listUntil waits at most CatchUp for an archive with a sufficient end. etcd can compact a write before its segment is stored.

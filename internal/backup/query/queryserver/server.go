@@ -26,6 +26,8 @@ const maxQueryBytes = 4 << 20
 type Server struct {
 	// NewReader returns a reader for a selection, which may be zero. With an error, that lacks keys, and only lists backups.
 	NewReader func(backupformat.Selection) (job.Reader, error)
+	// Store is that of the readers.
+	Store     job.Store
 	TokenHash string
 	// IdleTimeout ends the Job of a plugin that was killed.
 	IdleTimeout time.Duration
@@ -63,10 +65,10 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 	})
 	defer idle.Stop()
 	mux := http.NewServeMux()
-	mux.Handle(query.PathPing, newHandler(func(context.Context, any) (bool, error) { return true, nil }))
-	mux.Handle(query.PathCatalog, newHandler(s.readCatalog))
-	mux.Handle(query.PathSelect, newHandler(s.checkRecovery))
-	mux.Handle(query.PathLookAlikes, newHandler(s.findLookAlikes))
+	mux.Handle(query.PathPing, newHandler(s, func(context.Context, query.Request[any]) (bool, error) { return true, nil }))
+	mux.Handle(query.PathCatalog, newHandler(s, s.readCatalog))
+	mux.Handle(query.PathSelect, newHandler(s, s.checkRecovery))
+	mux.Handle(query.PathLookAlikes, newHandler(s, s.findLookAlikes))
 	mux.Handle(query.PathActivity, newArchiveHandler(s, (*clusterArchive).readActivity))
 	mux.Handle(query.PathChanges, newArchiveHandler(s, (*clusterArchive).listChanges))
 	mux.Handle(query.PathTimes, newArchiveHandler(s, (*clusterArchive).findTimes))
@@ -88,7 +90,7 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 }
 
 func newArchiveHandler[Q, A any](s *Server, answer func(*clusterArchive, context.Context, Q) (A, error)) http.HandlerFunc {
-	return newHandler(func(ctx context.Context, r query.Request[Q]) (none A, _ error) {
+	return newHandler(s, func(ctx context.Context, r query.Request[Q]) (none A, _ error) {
 		a, err := s.openArchive(r.Archive)
 		if err != nil {
 			return none, err
@@ -97,16 +99,18 @@ func newArchiveHandler[Q, A any](s *Server, answer func(*clusterArchive, context
 	})
 }
 
-func newHandler[Q, A any](answer func(context.Context, Q) (A, error)) http.HandlerFunc {
+func newHandler[Q, A any](s *Server, answer func(context.Context, query.Request[Q]) (A, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		var q Q
+		var q query.Request[Q]
 		if body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxQueryBytes)); err != nil || json.Unmarshal(body, &q) != nil {
 			w.WriteHeader(http.StatusBadRequest)
 			return
 		}
+
+		ctx, tracker := job.WithTracker(r.Context())
 		done := make(chan query.Response[A])
 		go func() {
-			if a, err := answer(r.Context(), q); err != nil {
+			if a, err := answer(ctx, q); err != nil {
 				done <- query.Response[A]{Reason: job.ReasonOf(err), Message: err.Error(), Advice: backupformat.AdviceOf(err)}
 			} else {
 				done <- query.Response[A]{Answer: a}
@@ -117,8 +121,12 @@ func newHandler[Q, A any](answer func(context.Context, Q) (A, error)) http.Handl
 			case response := <-done:
 				_ = json.NewEncoder(w).Encode(response)
 				return
-			case <-time.After(query.KeepAliveInterval):
-				_, _ = io.WriteString(w, "\n")
+			case <-time.After(query.ProgressInterval):
+				if q.WithProgress {
+					_ = json.NewEncoder(w).Encode(query.Response[any]{Progress: new(tracker.Progress(s.Store))})
+				} else {
+					_, _ = io.WriteString(w, "\n")
+				}
 				_ = http.NewResponseController(w).Flush()
 			}
 		}

@@ -197,7 +197,7 @@ func TestLongMerge(t *testing.T) {
 		go func() { _ = s.Serve(t.Context(), listener) }()
 		client, err := query.Connect(t.Context(), listener.DialContext, token)
 		must(t, err)
-		client.OnWait = func() { waits++ }
+		client.OnProgress = func(backupformat.Progress) { waits++ }
 		if _, err := client.ReadCatalog(t.Context(), "a/"); err != nil || waits < 300 {
 			t.Errorf("got %v after %d signs of life", err, waits)
 		}
@@ -220,3 +220,5 @@ func (s slowStore) List(ctx context.Context, _ string, _ func(store.Object) bool
 	}
 	return ctx.Err()
 }
+
+func (slowStore) IsRemote() bool { return true }

@@ -52,7 +52,7 @@ func (s *Server) findLookAlikes(ctx context.Context, r query.Request[backupforma
 func (s *Server) serveSnapshot(w http.ResponseWriter, r *http.Request) {
 	var snapshot *job.SnapshotReader
 	w.Header()["Trailer"] = []string{query.ReasonTrailer, query.MessageTrailer}
-	newHandler(func(ctx context.Context, r query.Request[backupformat.Selection]) (backupformat.Content, error) {
+	newHandler(s, func(ctx context.Context, r query.Request[backupformat.Selection]) (backupformat.Content, error) {
 		reader, selection, err := s.locateSnapshot(ctx, r)
 		if err != nil {
 			return backupformat.Content{}, err

@@ -94,7 +94,7 @@ func describeSendJob(source *state.BackupSource, candidates []state.Member) stri
 	if source.MayStartEmpty && !slices.ContainsFunc(candidates, func(m state.Member) bool { return m.Agent.Snapshot != nil }) {
 		return fmt.Sprintf("A Job looks for the backup %s. If the store has no backup, the cluster may start empty.", source.Location)
 	}
-	return fmt.Sprintf("Copying the backup %s to the members.", source.Location)
+	return fmt.Sprintf("A Job reads the backup %s, and copies it to the members.", source.Location)
 }
 
 // beginFromBackup returns the action that records a bootstrap from the staged snapshot.

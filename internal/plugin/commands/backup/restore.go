@@ -232,7 +232,7 @@ func restoreIntoNewCluster(
 	if err := sess.Create(ctx, target); err != nil {
 		return exit.InvalidAsUsage(err)
 	}
-	return sess.WaitForCluster(ctx, w, target, "Creation of the new cluster continues in the background.", etcdcluster.ReadyOrStalled)
+	return sess.WaitForCluster(ctx, w.NeverSilent(), target, "Creation of the new cluster continues in the background.", etcdcluster.ReadyOrStalled)
 }
 
 // namesMoment reports whether a source, which may be nil, selects a time or a revision.

@@ -56,8 +56,8 @@ func previewRestore(ctx context.Context, sess *session.Session, r *v1alpha1.Etcd
 		return "", err
 	}
 	defer func() { err = cmp.Or(err, sess.DeleteByUID(ctx, r)) }()
-	start := time.Now()
-	err = sess.WaitForObject(ctx, r, session.WaitOptions{Wait: true}, "Nothing was done.", func(context.Context) (string, bool, error) {
+	start, line := time.Now(), session.ProgressLine{}
+	err = sess.WaitForObject(ctx, r, session.WaitOptions{Wait: true}.NeverSilent(), "Nothing was done.", func(context.Context) (string, bool, error) {
 		switch c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete); {
 		case c == nil || r.Status.ObservedGeneration < r.Generation:
 			return session.UnobservedHint(start), false, nil
@@ -67,6 +67,8 @@ func previewRestore(ctx context.Context, sess *session.Session, r *v1alpha1.Etcd
 		case c.Reason == string(reason.DryRunBlocked): // The operator repeats a blocked dry run, and the wait ends only if this lasts.
 			elapsed := time.Since(start).Round(time.Second)
 			return "", false, exit.Errorf(exit.Stalled, "the dry run is still blocked after %s, so nothing was done. %s", elapsed, explainRestore(r, c.Type, true))
+		case r.Status.Progress != nil && r.Status.Progress.Activity != "":
+			return line.Format("", &r.Status.Progress.Progress), false, checkRestoreNotStalled(r, true)
 		default:
 			return c.Reason + ": " + explainRestore(r, c.Type, true), false, checkRestoreNotStalled(r, true)
 		}

@@ -41,7 +41,7 @@ func waitForRestore(ctx context.Context, sess *session.Session, w session.WaitOp
 	}
 	start := time.Now()
 	progress := &restoreProgress{out: sess.Out, bar: bar, stepStart: start}
-	return sess.WaitForObject(ctx, r, w, detachMessage, func(context.Context) (string, bool, error) {
+	return sess.WaitForObject(ctx, r, w.NeverSilent(), detachMessage, func(context.Context) (string, bool, error) {
 		if r.Status.ObservedGeneration < r.Generation {
 			return session.UnobservedHint(start), false, nil
 		}
@@ -77,7 +77,7 @@ func (p *restoreProgress) update(r *v1alpha1.EtcdRestore, now time.Time) string 
 	}
 	p.percent = max(p.percent, (100*step+stepPercent)/len(restoreSteps))
 	p.bar.Set(p.percent)
-	if current := r.Status.Progress; current != nil && current.TotalBytes > 0 && current.Percent < 100 {
+	if current := r.Status.Progress; current != nil && (current.TotalBytes > 0 && current.Percent < 100 || current.Activity != "") {
 		return p.line.Format("", &current.Progress)
 	}
 	if !complete && now.Sub(p.stepStart) < slowStepDelay<<p.explanations {

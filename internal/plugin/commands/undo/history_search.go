@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"time"
 
@@ -199,7 +200,7 @@ func (s *historySearch) isDone() bool {
 
 func (s *historySearch) searchSource(source rangeSource, list func(revision int64) (query.Changes, error)) error {
 	defer s.bar.Erase()
-	for !s.isDone() {
+	for printedAt := time.Now(); !s.isDone(); {
 		page, err := list(s.First - 1)
 		if err != nil {
 			return err
@@ -210,7 +211,12 @@ func (s *historySearch) searchSource(source rangeSource, list func(revision int6
 			s.advance(rangeGap, page.Last+1)
 		}
 		s.advance(source, s.addChanges(page.Page))
-		s.bar.Set(int(100 * (s.Last - s.First) / max(1, s.Last-max(s.floor, s.Oldest))))
+
+		percent := int(100 * (s.Last - s.First) / max(1, s.Last-max(s.floor, s.Oldest)))
+		if s.bar.Set(percent); s.bar.Terminal == io.Discard && time.Since(printedAt) >= session.ProgressInterval/2 {
+			fmt.Fprintf(s.source.Session.ErrOut, "Searched back to revision %d (%d%%).\n", s.First, percent)
+			printedAt = time.Now()
+		}
 	}
 	return nil
 }
