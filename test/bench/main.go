@@ -87,7 +87,7 @@ func (b *bench) measurements() []measurement {
 		{"create", b.measureCreate}, {"puts", b.measurePuts}, {"rest", b.measureIdleWrites}, {"memory", b.measureMemory},
 		{"plaintext", b.measurePlaintextPuts}, {"install", b.measureInstall},
 		{"scale", b.measureScale}, {"replace", b.measureReplace}, {"rollout", b.measureRollout}, {"backup", b.measureBackup}, {"users", b.measureUsers},
-		{"coldstart", b.measureColdStart}, {"recovery", b.measureRecovery},
+		{"coldstart", b.measureColdStart}, {"recovery", b.measureRecovery}, {"largerestore", b.measureLargeRestore},
 		{"restore", b.measureSmallRestore}, {"writes", b.measureBackupDisturbance}, {"move", b.measureMove}, {sizeMeasurement, b.measureSizes},
 		{"simulator", b.measureSimulator}, {"crashsweep", b.measureSweep}, {"forcedelete", b.measureForceDelete}, {"applications", b.measureApplications},
 		{requestsMeasurement, b.measureRequests},

@@ -16,6 +16,20 @@ import (
 // revisionBump makes etcdutl raise the revision, as Quorate does. The amount does not affect the time.
 const revisionBump = 1_000_000_000
 
+// measureLargeRestore is the part of measureBackup that measureRestore needs.
+func (b *bench) measureLargeRestore(ctx context.Context) error {
+	d, err := b.newBackupBench(ctx)
+	if err != nil {
+		return err
+	}
+	defer d.remove(context.WithoutCancel(ctx))
+
+	if err := d.measurePeakMemory(ctx); err != nil {
+		return err
+	}
+	return d.measureRestore(ctx)
+}
+
 // measureRestore bootstraps a three-member cluster from the last backup. For comparison, it first restores the same
 // database three times in parallel with etcdutl, each on a separate volume and node, as the members do.
 //
