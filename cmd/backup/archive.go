@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"runtime/debug"
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/archiver"
@@ -18,8 +17,6 @@ const (
 	defaultArchiveInterval = 5 * time.Second
 	// archivePatience is short, because the archiver then reports the cause, loads its Secrets again, and goes on.
 	archivePatience = 2 * time.Second
-	// archiveGCPercent keeps the heap close to its live size. That is cheap, because segments contain no pointers.
-	archiveGCPercent = 25
 	// memoryPerBatchByte leaves room for all copies of a huge revision. A larger one is a gap, instead of a crash at every start.
 	memoryPerBatchByte = 6
 )
@@ -46,7 +43,6 @@ func (o *operation) archive(ctx context.Context) error {
 		}
 		return memberclient.New(host, host, config, agentRequestTimeout), nil
 	}
-	defer debug.SetGCPercent(debug.SetGCPercent(archiveGCPercent))
 	if err := archiver.Run(ctx, a); err != nil {
 		return err
 	}

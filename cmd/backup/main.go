@@ -76,6 +76,7 @@ func run(ctx context.Context, args []string, stderr io.Writer) int {
 }
 
 func (o *operation) run(ctx context.Context) error {
+	defer o.tuneGarbageCollection()()
 	if o.Timeout != 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, o.Timeout)

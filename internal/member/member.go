@@ -15,6 +15,7 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/bulkconn"
 	"github.com/quorate/quorate/internal/member/control"
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -102,7 +103,7 @@ func (m *Member) startHTTPServers() ([]*http.Server, error) {
 		return nil, errors.Join(fmt.Errorf("listen for the operator: %w", err), probeListener.Close())
 	}
 	go m.serveAndLogError(func() error { return probeServer.Serve(probeListener) })
-	go m.serveAndLogError(func() error { return controlServer.ServeTLS(controlListener, "", "") })
+	go m.serveAndLogError(func() error { return controlServer.ServeTLS(bulkconn.Listener{Listener: controlListener}, "", "") })
 	return []*http.Server{probeServer, controlServer}, nil
 }
 

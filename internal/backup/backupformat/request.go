@@ -121,7 +121,7 @@ type Archive struct {
 type Read struct {
 	// SelectOnly describes the Selection, and reads only a sample of it. The size and the checksum of a merge stay unknown.
 	SelectOnly bool `json:"selectOnly,omitempty"`
-	// KeepFor, unless it is zero, keeps the result of a merge in Paths.Scratch. A second container waits this long to send it.
+	// KeepFor, unless it is zero, keeps the result of a merge, or a small backup, in Paths.Scratch. A second container waits this long to send it.
 	KeepFor time.Duration `json:"keepFor,omitempty"`
 }
 

@@ -27,7 +27,7 @@ type FetchResult struct {
 	Plain *Content `json:"plain,omitempty"`
 	// Point is set if the archive was used. Manifest then describes the base, but has the timeline of Point. Plain describes the result.
 	Point *Point `json:"point,omitempty"`
-	// Kept is true if Read has left the result of a merge to the second container of its pod.
+	// Kept is true if Read has left its snapshot to the second container of its pod.
 	Kept bool `json:"kept,omitempty"`
 	// VerifiedSegments counts the segments that Selection.VerifyArchive has merged.
 	VerifiedSegments int `json:"verifiedSegments,omitempty"`

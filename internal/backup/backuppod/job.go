@@ -66,6 +66,8 @@ func NewJob(store v1alpha1.EtcdBackupStoreSpec, settings Settings, r backupforma
 	pod.mountClusterAccess(&r)
 	if needsScratch(r) {
 		r.Paths.Scratch = pod.mount(ScratchMount, corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}})
+	}
+	if holdsDatabase(r) {
 		pod.container.Resources = withScratchRequest(pod.container.Resources, settings.DatabaseBytes)
 	}
 	pod.finishContainer(r)
@@ -100,6 +102,11 @@ func RequestOf(job *batchv1.Job) backupformat.Request {
 }
 
 func needsScratch(r backupformat.Request) bool {
+	return holdsDatabase(r) || r.Read != nil && r.Read.KeepFor != 0
+}
+
+// holdsDatabase reports whether the Job may write a database of any size to its scratch volume.
+func holdsDatabase(r backupformat.Request) bool {
 	mayMerge := (r.Selection.MayMerge() || r.Selection.VerifyArchive) && (r.Read == nil || !r.Read.SelectOnly)
 	return r.Query != nil || r.Save != nil && r.Save.AwaitApproval || (r.Read != nil || r.Send != nil) && mayMerge && r.UsesStore()
 }

@@ -27,7 +27,7 @@ type Reader struct {
 	// Inventories, unless it is nil, lets several operations share one reading of a directory.
 	Inventories *Inventories
 
-	// keepPath, unless it is empty, receives the result of a merge.
+	// keepPath, unless it is empty, receives the result of a merge, or a small backup.
 	keepPath string
 	// running, unless it is zero, is the timeline of the cluster whose recovery is only checked. No advice gives it up.
 	running etcd.ClusterID
@@ -95,7 +95,13 @@ func (r Reader) readToEnd(ctx context.Context, s selected) (FetchResult, error) 
 	if fetched.Kept { // The merge has just computed its checksum.
 		return fetched, nil
 	}
-	if err := drain(src); err != nil {
+
+	if fetched.Kept = r.keepPath != "" && fetched.Manifest != nil && fetched.Plain.Size <= maxKeptBackupBytes; fetched.Kept {
+		err = writeFileAtomic(r.keepPath, src)
+	} else {
+		err = drain(src)
+	}
+	if err != nil {
 		return FetchResult{}, addContext(err, "read %s", fetched.Key)
 	}
 	fetched.Plain = src.Sums().Plain

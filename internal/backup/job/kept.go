@@ -15,12 +15,14 @@ import (
 )
 
 const (
-	orderPollInterval = 50 * time.Millisecond
+	// maxKeptBackupBytes fits on every node. For a larger backup, the start of another Job is a small part of the outage.
+	maxKeptBackupBytes = 256 << 20
+	orderPollInterval  = 50 * time.Millisecond
 	// A kept file is sent a few times, because the Job that follows a failure merges again while the cluster is down.
 	keptAttempts, keptRetryDelay = 4, time.Second
 )
 
-// ReadAndKeep is Read, and leaves the result of a merge in ScratchDir for KeptFile.
+// ReadAndKeep is Read, and leaves the result of a merge, or a small backup, in ScratchDir for KeptFile.
 func (r Reader) ReadAndKeep(ctx context.Context, s backupformat.Selection) (FetchResult, error) {
 	r.keepPath = filepath.Join(r.ScratchDir, handoff.SnapshotFile)
 	fetched, err := r.Read(ctx, s)

@@ -118,6 +118,7 @@ func endsBefore(s backupformat.Selection, m backupformat.Manifest) bool {
 
 // offerFallback reads older backups until one is intact, and adds to the cause which exclusion selects that one.
 func (r Reader) offerFallback(ctx context.Context, s selected, cause error) error {
+	r.keepPath = ""
 	for exclude := []string{s.base.Name.Base()}; len(exclude) <= maxUnusable; {
 		found := s.found
 		found.backups = slices.DeleteFunc(found.backups.without(exclude), func(c candidate) bool { return c.fork != nil || c.isDiverged() })

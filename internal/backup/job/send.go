@@ -1,6 +1,7 @@
 package job
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"io"
@@ -101,7 +102,12 @@ func copyToTargets[T Target](ctx context.Context, src io.Reader, upload Upload, 
 			}
 		})
 	}
-	_, err := io.CopyBuffer(fanOutWriter{ctx, pipes}, src, make([]byte, copyBufferSize))
+	// TLS and age deliver small pieces, each of which would wake every target.
+	out := bufio.NewWriterSize(fanOutWriter{ctx, pipes}, copyBufferSize)
+	_, err := out.ReadFrom(src)
+	if err == nil {
+		err = out.Flush()
+	}
 	for _, pipe := range pipes {
 		_ = pipe.CloseWithError(err) // a nil error becomes io.EOF, which signals that the data is verified
 	}

@@ -61,7 +61,7 @@ func (t *retryTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 }
 
-// makeRepeatable returns a request whose body can be sent again. The SDKs send objects in parts, so a copy has at most two partSize.
+// makeRepeatable returns a request whose body can be sent again. The SDKs send objects in parts, so a copy has at most partSize.
 func makeRepeatable(r *http.Request) (*http.Request, error) {
 	if r.Body == nil || r.Body == http.NoBody {
 		return r, nil

@@ -52,6 +52,7 @@ func (c *s3UploadClient) configureUpload(as func(any) bool) error {
 	}
 	*manager = *transfermanager.New(c, func(o *transfermanager.Options) {
 		o.PartSizeBytes, o.Concurrency, o.RequestChecksumCalculation = partSize, uploadConcurrency, c.Options().RequestChecksumCalculation
+		o.MultipartUploadThreshold = partSize // The manager buffers this much before it decides.
 	})
 	return nil
 }

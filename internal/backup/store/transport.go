@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"github.com/quorate/quorate/internal/lib/bulkconn"
 )
 
 const (
@@ -40,7 +42,7 @@ func newHTTPClient(o Options, creds secretFiles, bytesTransferred *atomic.Int64)
 			if err != nil {
 				return nil, err
 			}
-			return &stallTimeoutConn{Conn: conn, timeout: o.StallTimeout, bytesTransferred: bytesTransferred}, nil
+			return bulkconn.BufferReads(&stallTimeoutConn{Conn: conn, timeout: o.StallTimeout, bytesTransferred: bytesTransferred}), nil
 		},
 		TLSClientConfig:     &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots, ClientSessionCache: tls.NewLRUClientSessionCache(0)},
 		TLSHandshakeTimeout: min(o.StallTimeout, 10*time.Second),

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/bulkconn"
 	"github.com/quorate/quorate/internal/lib/fault"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
@@ -35,8 +36,8 @@ func New(address, serverName string, tlsConfig *tls.Config, timeout time.Duratio
 	config := tlsConfig.Clone()
 	config.ServerName = serverName
 	hostPort := net.JoinHostPort(address, strconv.Itoa(memberapi.Port))
-	newTransport := func(dial func(context.Context) (net.Conn, error)) http.RoundTripper {
-		return fault.Agent(&http.Transport{
+	newTransport := func(dial func(context.Context) (net.Conn, error)) *http.Transport {
+		return &http.Transport{
 			DialContext:            func(ctx context.Context, _, _ string) (net.Conn, error) { return dial(ctx) },
 			TLSClientConfig:        config,
 			MaxIdleConnsPerHost:    1,
@@ -45,18 +46,31 @@ func New(address, serverName string, tlsConfig *tls.Config, timeout time.Duratio
 			IdleConnTimeout:        time.Minute,
 			TLSHandshakeTimeout:    timeout,
 			ExpectContinueTimeout:  timeout,
-		})
+		}
 	}
 	dialOnce := func(ctx context.Context) (net.Conn, error) { return bounds.Dial(ctx, hostPort) }
 	dialWithRetry := func(ctx context.Context) (net.Conn, error) { return awaitConnection(ctx, dialOnce, connectTimeout) }
 	dialUnlimited := func(ctx context.Context) (net.Conn, error) {
 		return (&net.Dialer{Timeout: timeout}).DialContext(ctx, "tcp", hostPort)
 	}
+
+	upload := newTransport(dialWithRetry)
+	upload.WriteBufferSize = bulkconn.BufferBytes
+	upload.DialTLSContext = func(ctx context.Context, _, _ string) (net.Conn, error) {
+		conn, err := dialWithRetry(ctx)
+		if err != nil {
+			return nil, err
+		}
+		ctx, cancel := context.WithTimeout(ctx, timeout)
+		defer cancel()
+		return bulkconn.Client(ctx, conn, config)
+	}
+
 	return &Client{
 		baseURL:  "https://" + hostPort,
-		http:     &http.Client{Timeout: timeout, Transport: newTransport(dialOnce), CheckRedirect: ignoreRedirect},
-		upload:   &http.Client{Transport: newTransport(dialWithRetry), CheckRedirect: ignoreRedirect},
-		download: &http.Client{Transport: newTransport(dialUnlimited), CheckRedirect: ignoreRedirect},
+		http:     &http.Client{Timeout: timeout, Transport: fault.Agent(newTransport(dialOnce)), CheckRedirect: ignoreRedirect},
+		upload:   &http.Client{Transport: fault.Agent(upload), CheckRedirect: ignoreRedirect},
+		download: &http.Client{Transport: fault.Agent(newTransport(dialUnlimited)), CheckRedirect: ignoreRedirect},
 	}
 }
 

@@ -119,13 +119,13 @@ func restoreSelector(cluster string) map[string]string {
 // VerificationJob builds the Job that reads and verifies the backup of an EtcdRestore. It has no TTL, because the
 // operator would recreate an expired Job, and the new Job might select a newer backup.
 //
-// The pod keeps the result of a merge, to send it to the new members. That of the first Job does so only for VerificationMaxAge,
+// The pod keeps the result of a merge, or a small backup, to send it to the new members. That of the first Job does so only for VerificationMaxAge,
 // because its replacement would select again. The second Job repeats a recorded selection.
 func VerificationJob(r *v1alpha1.EtcdRestore, from RestoreFrom, in JobInputs) *batchv1.Job {
 	read := backupformat.Read{}
 	if from.Point != nil {
 		read.KeepFor = RestoreDeadline / 2
-	} else if from.MayMerge() {
+	} else if from.File == "" {
 		read.KeepFor = VerificationMaxAge
 	}
 	return in.newReadJob(r, VerificationJobName(r.Name), from, read)
