@@ -339,12 +339,18 @@ func TestJobSettingsAdvice(t *testing.T) {
 	raised := report(cure.Follow(t, advice.RaiseJobMemory), corev1.PodStatus{Phase: corev1.PodFailed, ContainerStatuses: []corev1.ContainerStatus{killed}},
 		"spec.job.resources")
 	f.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.Job.Resources.Limits = memory })
+	evicted := corev1.PodStatus{Phase: corev1.PodFailed, Reason: "Evicted", Message: "Pod ephemeral local storage usage exceeds the total limit of containers 1Gi."}
+	enlarged := report(cure.Follow(t, advice.RaiseJobStorage), evicted, "ephemeral-storage in spec.job.resources")
+	f.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) {
+		s.Job.Resources.Requests = corev1.ResourceList{corev1.ResourceEphemeralStorage: apiresource.MustParse("4Gi")}
+	})
 	f.settleStore()
-	if pod := getAs[batchv1.Job](t, key).Spec.Template.Spec; pod.NodeSelector["role"] != "backup" || pod.Containers[0].Resources.Limits.Memory().IsZero() {
+	pod := getAs[batchv1.Job](t, key).Spec.Template.Spec
+	if r := pod.Containers[0].Resources; pod.NodeSelector["role"] != "backup" || r.Limits.Memory().IsZero() || r.Requests.StorageEphemeral().IsZero() {
 		t.Errorf("the next pod is %+v", pod)
 	}
 	finishJob(t, key, true, backupformat.Result{})
-	for _, c := range []*cure.Cure{mounted, placed, raised} {
+	for _, c := range []*cure.Cure{mounted, placed, raised, enlarged} {
 		c.Cured(f.settleStore())
 	}
 }

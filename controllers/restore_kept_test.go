@@ -92,7 +92,7 @@ func TestRestoreMergesOnce(t *testing.T) {
 	f.agents[1].updateReport(func(r *memberapi.Report) {
 		r.Snapshot = &memberapi.Snapshot{State: memberapi.SnapshotReceiving, Size: 1000, Received: 405, BytesPerSecond: 10}
 	})
-	f.wantRestoreCondition(f.restore, "Restoring", "Copying")
+	f.wantRestoreCondition(f.restore, "Restoring", "copies it to the members")
 	if p := f.settle(t, f.cluster).Status.Progress; p == nil || *p != fortyPercent || f.restore.Status.Progress.Progress != fortyPercent {
 		t.Errorf("the cluster shows %+v, and the restore %+v", p, f.restore.Status.Progress)
 	}

@@ -71,9 +71,9 @@ func TestMergeIsExactWhenKept(t *testing.T) {
 	finish(nil) // No order came in time.
 	named := read
 	named.Selection = selection{Name: selected.Fetch.Manifest.Name}
-	result, finish := startKeepingPod(t, named, target, time.Hour, 0)
-	if finish(nil); result.Fetch.Kept {
-		t.Error("a backup is kept without a merge")
+	result, finish := startKeepingPod(t, named, target, time.Millisecond, 0)
+	if finish(nil); !result.Fetch.Kept {
+		t.Error("a small backup is not kept")
 	}
 	_, finish = startKeepingPod(t, read, target, time.Hour, backupformat.ExitRefused)
 	finish(&backupformat.SendOrder{Volumes: volumes, SHA256: strings.Repeat("0", 64)})

@@ -21,8 +21,8 @@ type JobInputs struct {
 	ProxyEnv []corev1.EnvVar
 	// Defaults is the result of JobDefaults.
 	Defaults v1alpha1.PodTemplate
-	// DatabaseBytes is that of backuppod.Settings.
-	DatabaseBytes int64
+	// DatabaseBytes is that of backuppod.Settings. It is no part of a Scope: a larger quota is no reason to replace a Job.
+	DatabaseBytes int64 `json:"-"`
 	// Store is the store that the Job accesses. The Jobs of a restore take theirs from RestoreFrom.
 	Store v1alpha1.EtcdBackupStoreSpec
 }

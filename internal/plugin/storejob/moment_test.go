@@ -70,7 +70,8 @@ func TestDownloadMoment(t *testing.T) {
 	selected, err := (&Request{Moment: Moment{Revision: 70}, KeepHistory: 10}).Resolve(t.Context(), jobs, "demo")
 	plugintest.Must(t, err)
 	catalogs.Snapshot = func(w http.ResponseWriter, _ *http.Request) {
-		fmt.Fprintf(w, "\n{\"answer\": {\"size\": 1, \"sha256\": \"%x\"}}\n%s", sha256.Sum256([]byte{1}), zstd.EncodeTo(nil, []byte{1}))
+		fmt.Fprintln(w, `{"progress": {"trouble": "the store is throttling"}}`)
+		fmt.Fprintf(w, "{\"answer\": {\"size\": 1, \"sha256\": \"%x\"}}\n%s", sha256.Sum256([]byte{1}), zstd.EncodeTo(nil, []byte{1}))
 	}
 	_, err = selected.SaveTemporary(t.Context(), t.TempDir(), "")
 	if s := catalogs.LastSelection; err != nil || s.Point.LastSegment != "last.seg" || s.KeepHistory != 10 || s.SHA256 != "" {
@@ -79,5 +80,5 @@ func TestDownloadMoment(t *testing.T) {
 	if n := plugintest.CountObjects(t, sess, &batchv1.JobList{}); n != 1 {
 		t.Errorf("the selection and the download have %d Jobs", n)
 	}
-	plugintest.RequireOutput(t, sess, "merging the backup and 3 segments")
+	plugintest.RequireOutput(t, sess, "store is throttling")
 }
