@@ -1,10 +1,6 @@
 package etcdsettings
 
-import (
-	"time"
-
-	"github.com/quorate/quorate/api/v1alpha1"
-)
+import "time"
 
 // etcd advises against larger values of quota-backend-bytes and max-request-bytes.
 const (
@@ -39,13 +35,4 @@ func VolumeBytesForQuota(quotaBytes int64) int64 {
 // ScaleTimeout extends a timeout that suffices for a database of AdvisedQuotaBytes to a larger one.
 func ScaleTimeout(timeout time.Duration, databaseBytes int64) time.Duration {
 	return timeout * time.Duration(1+(databaseBytes-1)/AdvisedQuotaBytes)
-}
-
-// QuotaBackendBytes returns the size limit of etcd's database: spec.etcd.quotaBackend, or a default based on the
-// volume size.
-func QuotaBackendBytes(spec v1alpha1.EtcdClusterSpec) int64 {
-	if quota := spec.Etcd.QuotaBackend; quota != nil {
-		return quota.Value()
-	}
-	return DefaultQuotaBytes(spec.Storage.Size.Value())
 }

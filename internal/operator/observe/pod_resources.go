@@ -11,7 +11,6 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/advice"
-	"github.com/quorate/quorate/internal/lib/etcdsettings"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -99,7 +98,7 @@ func completeResources(c *v1alpha1.EtcdCluster) advice.Advice {
 	limits := c.Spec.PodTemplate.Resources.Limits
 	cpu := cmp.Or(requestOf(c, corev1.ResourceCPU), amountOf(defaultRequests, corev1.ResourceCPU))
 	memory := cmp.Or(requestOf(c, corev1.ResourceMemory), amountOf(defaultRequests, corev1.ResourceMemory))
-	memoryLimit := min(max(2*float64(etcdsettings.QuotaBackendBytes(c.Spec)), 1<<30), 2<<30)
+	memoryLimit := min(max(2*float64(resource.QuotaBackendBytes(c.Spec)), 1<<30), 2<<30)
 	return advice.SetMemberResources.With("cpu", formatCPU(cpu), "cpuLimit", formatCPU(cmp.Or(amountOf(limits, corev1.ResourceCPU), max(cpu, 1))),
 		"memory", formatMemory(memory), "memoryLimit", formatMemory(cmp.Or(amountOf(limits, corev1.ResourceMemory), max(memory, memoryLimit))))
 }

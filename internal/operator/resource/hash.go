@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/lib/etcdsettings"
 )
 
 // restartInputs holds the user's settings that a member reads at startup. A new field must be omitted from the JSON
@@ -40,7 +39,7 @@ func newRestartInputs(spec v1alpha1.EtcdClusterSpec) restartInputs {
 	in := restartInputs{
 		Version:     spec.Version,
 		Etcd:        *spec.Etcd.DeepCopy(),
-		QuotaBytes:  etcdsettings.QuotaBackendBytes(spec),
+		QuotaBytes:  QuotaBackendBytes(spec),
 		PodTemplate: spec.PodTemplate,
 	}
 	in.securityInputs = newSecurityInputs(spec)

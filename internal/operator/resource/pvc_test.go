@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/quorate/quorate/internal/lib/etcdsettings"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // TestLowerStorageSize verifies, for a cluster that formed with 8Gi, that a lower spec.storage.size lowers neither the
@@ -21,7 +21,7 @@ func TestLowerStorageSize(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, p := newFormedCluster(t)
-			quota := etcdsettings.QuotaBackendBytes(c.Spec)
+			quota := resource.QuotaBackendBytes(c.Spec)
 			c.Spec.Storage.Size, p.SmallestRequest, p.SmallestCapacity = *quantity(tc.spec), quantity(tc.request), quantity(tc.capacity)
 			if tc.template == "" {
 				p.StatefulSet = nil

@@ -27,7 +27,7 @@ func EtcdSettings(spec v1alpha1.EtcdClusterSpec) map[string]string {
 	if settings == nil {
 		settings = map[string]string{}
 	}
-	settings["quota-backend-bytes"] = strconv.FormatInt(etcdsettings.QuotaBackendBytes(spec), 10)
+	settings["quota-backend-bytes"] = strconv.FormatInt(QuotaBackendBytes(spec), 10)
 	if c := spec.Etcd.AutoCompaction; c != nil {
 		settings["auto-compaction-mode"] = strings.ToLower(string(compactionMode(c.Mode)))
 		settings["auto-compaction-retention"] = retentionWithoutDays(c.Retention)
@@ -41,6 +41,15 @@ func EtcdSettings(spec v1alpha1.EtcdClusterSpec) map[string]string {
 	setMilliseconds(settings, "heartbeat-interval", spec.Etcd.HeartbeatInterval)
 	setMilliseconds(settings, "election-timeout", spec.Etcd.ElectionTimeout)
 	return settings
+}
+
+// QuotaBackendBytes returns the size limit of etcd's database: spec.etcd.quotaBackend, or a default based on the
+// volume size.
+func QuotaBackendBytes(spec v1alpha1.EtcdClusterSpec) int64 {
+	if quota := spec.Etcd.QuotaBackend; quota != nil {
+		return quota.Value()
+	}
+	return etcdsettings.DefaultQuotaBytes(spec.Storage.Size.Value())
 }
 
 // DescribeOversizedSettings warns of sizes beyond etcd's advice.

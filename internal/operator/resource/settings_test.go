@@ -10,7 +10,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/lib/etcdsettings"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -38,7 +37,7 @@ func TestQuota(t *testing.T) {
 		if tc.quota != "" {
 			spec.Etcd.QuotaBackend = quantity(tc.quota)
 		}
-		if got := etcdsettings.QuotaBackendBytes(spec); got != tc.want {
+		if got := resource.QuotaBackendBytes(spec); got != tc.want {
 			t.Errorf("size %q, quota %q: %d, want %d", tc.size, tc.quota, got, tc.want)
 		}
 	}
@@ -51,7 +50,7 @@ func TestQuotaGrowsWithTheVolume(t *testing.T) {
 	last := int64(0)
 	for size := int64(64 << 20); size < 40<<30; size += 61 << 20 {
 		spec.Storage.Size = *kresource.NewQuantity(size, kresource.BinarySI)
-		got := etcdsettings.QuotaBackendBytes(spec)
+		got := resource.QuotaBackendBytes(spec)
 		if got < last || got > size/2 {
 			t.Fatalf("size %d: quota %d after %d", size, got, last)
 		}
