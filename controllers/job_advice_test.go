@@ -339,7 +339,7 @@ func TestJobSettingsAdvice(t *testing.T) {
 	raised := report(cure.Follow(t, advice.RaiseJobMemory), corev1.PodStatus{Phase: corev1.PodFailed, ContainerStatuses: []corev1.ContainerStatus{killed}},
 		"spec.job.resources")
 	f.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.Job.Resources.Limits = memory })
-	evicted := corev1.PodStatus{Phase: corev1.PodFailed, Reason: "Evicted", Message: "Pod ephemeral local storage usage exceeds the total limit of containers 1Gi."}
+	evicted := corev1.PodStatus{Phase: corev1.PodFailed, Reason: "Evicted", Message: "Pod ephemeral local storage usage exceeds the total limit."}
 	enlarged := report(cure.Follow(t, advice.RaiseJobStorage), evicted, "ephemeral-storage in spec.job.resources")
 	f.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) {
 		s.Job.Resources.Requests = corev1.ResourceList{corev1.ResourceEphemeralStorage: apiresource.MustParse("4Gi")}

@@ -147,7 +147,8 @@ func TestOneBanner(t *testing.T) {
 	b.waitForOnlyBanner("Stopping all members")
 	c.members[0].Close()
 	restoring.Progress = fortyPercent
-	c.report(restoring, v1alpha1.ConditionProgressing, "Restoring", "A Job reads the backup s3://backups/demo/nightly-7, and copies it to the members.", metav1.ConditionFalse)
+	c.report(restoring, v1alpha1.ConditionProgressing, "Restoring",
+		"A Job reads the backup s3://backups/demo/nightly-7, and copies it to the members.", metav1.ConditionFalse)
 	b.WaitForText("Restore in progress")
 	b.waitForOnlyBanner(fortyPercentText)
 	b.WaitUntil("the banner has a bar", `document.querySelector('.operation progress').value === 40`)

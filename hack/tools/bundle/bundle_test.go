@@ -69,9 +69,9 @@ func TestBundle(t *testing.T) {
 	strategy := got.CSV.Spec.InstallStrategy.StrategySpec
 	missing := len(objects) - len(got.Objects) + 1 // the ClusterServiceVersion exists only in the bundle
 	bindings := len(strategy.ClusterPermissions) + len(strategy.Permissions)
-	// The bundle omits the Namespace, ServiceAccount and Deployment, each binding with its role, and three admission
+	// The bundle omits the Namespace, ServiceAccount and Deployment, each binding with its role, and four admission
 	// policies with their bindings.
-	if want := 3 + 2*bindings + 6; missing != want {
+	if want := 3 + 2*bindings + 8; missing != want {
 		t.Errorf("%d of %d objects are not in the bundle, want %d that OLM makes or cannot install", missing, len(objects), want)
 	}
 	deployment := &appsv1.Deployment{}

@@ -44,6 +44,14 @@ func (s Selection) IsEmpty() bool { return !s.IsNamed() && s.Cluster == "" }
 // HasMoment reports whether At or Revision is set.
 func (s Selection) HasMoment() bool { return s.Revision != 0 || !s.At.IsZero() }
 
+// ClusterPath returns NAMESPACE/CLUSTER of the selected backups, as Name.ClusterPath does.
+func (s Selection) ClusterPath() string {
+	if s.Name != "" {
+		return s.Name.ClusterPath()
+	}
+	return s.Namespace + "/" + s.Cluster
+}
+
 // Dir returns the directory of the selected cluster's backups with a final slash, or "" without a cluster; see Name.
 func (s Selection) Dir() string {
 	if s.Cluster == "" {

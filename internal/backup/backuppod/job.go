@@ -32,7 +32,7 @@ type Settings struct {
 	// Defaults comes from the cluster, and Job from the object that the Job works for.
 	Defaults v1alpha1.PodTemplate
 	Job      v1alpha1.JobTemplate
-	// DatabaseBytes is the size that the database may have, or zero if it is unknown.
+	// DatabaseBytes is the size of the database in its newest backup, or zero if it is unknown.
 	DatabaseBytes int64
 }
 

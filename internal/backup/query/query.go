@@ -1,7 +1,8 @@
 // Package query is the protocol in which the plugin asks a Job about one store, and has its client.
 //
 // A query is an HTTP POST of a Request through a port-forward, with a transfer.Token. The response has empty lines while the Job works,
-// or lines with its progress, and then one line with a Response that has none. Revisions rise from one timeline to the next, so a revision alone names a state of an Archive.
+// or lines with its progress, and then one line with a Response that has none.
+// Revisions rise from one timeline to the next, so a revision alone names a state of an Archive.
 package query
 
 import (

@@ -65,7 +65,9 @@ func newAzureClient(loc location, creds secretFiles, clients httpClients) (*cont
 	case sas != "":
 		return container.NewClientWithNoCredential(containerURL+"?"+sas, clientOptions)
 	}
-	identity, err := azidentity.NewDefaultAzureCredential(&azidentity.DefaultAzureCredentialOptions{ClientOptions: azcore.ClientOptions{Transport: clients.identity}})
+	identity, err := azidentity.NewDefaultAzureCredential(&azidentity.DefaultAzureCredentialOptions{
+		ClientOptions: azcore.ClientOptions{Transport: clients.identity},
+	})
 	if err != nil {
 		return nil, errNoIdentity
 	}

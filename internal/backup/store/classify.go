@@ -33,7 +33,7 @@ const maxDetailBytes = 512
 var (
 	errNoDirectory = errors.New("no such directory")
 	errNoIdentity  = errors.New("no cloud identity")
-	errStalled     = errors.New("no progress in time")
+	errStalled     = errors.New("timed out")
 
 	errOversizedAnswer = errors.New("the answer is too large")
 )

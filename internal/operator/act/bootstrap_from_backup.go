@@ -36,7 +36,12 @@ func (a *Actor) sendSnapshot(ctx context.Context, s *Scope, step action.SendSnap
 	if err := a.abandonKeptSnapshot(ctx, s); err != nil {
 		return err
 	}
-	return a.CreateJob(ctx, resource.SendJob(s.Cluster, s.sendJobOwner(), *s.RestoreFrom, volumeIDs, a.JobInputs(s.Cluster)))
+
+	in, err := a.restoreJobInputs(ctx, s)
+	if err != nil {
+		return err
+	}
+	return a.CreateJob(ctx, resource.SendJob(s.Cluster, s.sendJobOwner(), *s.RestoreFrom, volumeIDs, in))
 }
 
 // orderKeptSnapshot tells the pod that has verified a merge where to send the result.

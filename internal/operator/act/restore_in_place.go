@@ -172,7 +172,12 @@ func (a *Actor) verifyBackup(ctx context.Context, s *Scope, _ action.VerifyBacku
 	if s.RestoreFrom == nil || s.Restore == nil {
 		return fmt.Errorf("nobody knows where the backup is")
 	}
-	job := resource.VerificationJob(s.Restore, *s.RestoreFrom, a.JobInputs(s.Cluster))
+	in, err := a.restoreJobInputs(ctx, s)
+	if err != nil {
+		return err
+	}
+
+	job := resource.VerificationJob(s.Restore, *s.RestoreFrom, in)
 	if found, err := a.getLive(ctx, client.ObjectKeyFromObject(job), &batchv1.Job{}); err != nil {
 		return err
 	} else if found {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/lib/etcdsettings"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -22,11 +21,32 @@ func (a *Actor) createIfMissing(ctx context.Context, o client.Object, options ..
 
 // JobInputs returns the inputs for a Job of the observed cluster, whose ServiceAccount was checked. See resource.JobDefaults.
 func (a *Actor) JobInputs(c *v1alpha1.EtcdCluster, backups ...*v1alpha1.EtcdBackup) resource.JobInputs {
-	in := resource.JobInputs{BackupImage: a.BackupImage, ProxyEnv: a.ProxyEnv, Defaults: resource.JobDefaults(c, backups...)}
-	if c != nil {
-		in.DatabaseBytes = etcdsettings.QuotaBackendBytes(c.Spec)
+	return resource.JobInputs{
+		BackupImage: a.BackupImage, ProxyEnv: a.ProxyEnv, Defaults: resource.JobDefaults(c, backups...), DatabaseBytes: resource.DatabaseBytes(backups),
 	}
-	return in
+}
+
+// FindDatabaseBytes returns resource.DatabaseBytes for the EtcdBackups of a namespace that belong to a cluster in the store.
+func (a *Actor) FindDatabaseBytes(ctx context.Context, namespace, clusterPath string) (int64, error) {
+	var list v1alpha1.EtcdBackupList
+	if err := a.Client.List(ctx, &list, client.InNamespace(namespace), client.UnsafeDisableDeepCopy); err != nil {
+		return 0, fmt.Errorf("list EtcdBackups: %w", err)
+	}
+
+	var backups []*v1alpha1.EtcdBackup
+	for i := range list.Items {
+		if b := &list.Items[i]; resource.BackupName(b).ClusterPath() == clusterPath {
+			backups = append(backups, b)
+		}
+	}
+	return resource.DatabaseBytes(backups), nil
+}
+
+// restoreJobInputs returns the inputs for a Job that reads s.RestoreFrom.
+func (a *Actor) restoreJobInputs(ctx context.Context, s *Scope) (in resource.JobInputs, err error) {
+	in = a.JobInputs(s.Cluster)
+	in.DatabaseBytes, err = a.FindDatabaseBytes(ctx, s.Cluster.Namespace, s.RestoreFrom.ClusterPath())
+	return in, err
 }
 
 // CreateJob creates a Job unless it exists.

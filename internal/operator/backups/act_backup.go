@@ -34,7 +34,7 @@ type BackupScope struct {
 
 // DoBackupAction performs one action on an EtcdBackup. All actions are idempotent: Jobs have fixed names, and the
 // EtcdBackup is written only if it is unchanged since the observation.
-func (a Actor) DoBackupAction(ctx context.Context, s *BackupScope, action backupplan.Action) error {
+func (a Actor) DoBackupAction(ctx context.Context, s *BackupScope, action backupplan.Action) (err error) {
 	in := a.JobInputs(s.Cluster, s.Backup)
 	in.MemberImage = s.MemberImage
 	if action == backupplan.Start || action == backupplan.Find || action == backupplan.Confirm || action == backupplan.Erase {
@@ -42,6 +42,11 @@ func (a Actor) DoBackupAction(ctx context.Context, s *BackupScope, action backup
 			return err
 		}
 		in.Store = s.Store.Spec
+	}
+	if b := s.Backup; action == backupplan.Start && b.Spec.Verification == v1alpha1.VerificationRestore {
+		if in.DatabaseBytes, err = a.FindDatabaseBytes(ctx, b.Namespace, resource.BackupName(b).ClusterPath()); err != nil {
+			return err
+		}
 	}
 	return a.doBackupAction(ctx, s, in, action)
 }

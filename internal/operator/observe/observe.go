@@ -21,7 +21,6 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
-	"github.com/quorate/quorate/internal/lib/etcdsettings"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
@@ -226,7 +225,7 @@ func buildDesired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 	if d.MemberToReplace == 0 {
 		d.InvalidReplaceValue = bounds.Truncate(c.Annotations[v1alpha1.AnnotationReplace], 40)
 	}
-	d.StorageSize, d.NewVolumeQuota = c.Spec.Storage.Size.Value(), etcdsettings.QuotaBackendBytes(c.Spec)
+	d.StorageSize, d.NewVolumeQuota = c.Spec.Storage.Size.Value(), resource.QuotaBackendBytes(c.Spec)
 	d.QuotaFollowsVolume = c.Spec.Etcd.QuotaBackend == nil
 	if b := c.Status.Record.Bootstrap; b != nil && b.Restore != nil {
 		d.OriginUnchecked = b.Restore.OriginUnchecked

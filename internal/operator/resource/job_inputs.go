@@ -21,7 +21,7 @@ type JobInputs struct {
 	ProxyEnv []corev1.EnvVar
 	// Defaults is the result of JobDefaults.
 	Defaults v1alpha1.PodTemplate
-	// DatabaseBytes is that of backuppod.Settings. It is no part of a Scope: a larger quota is no reason to replace a Job.
+	// DatabaseBytes is that of backuppod.Settings. It is no part of a Scope: a larger backup is no reason to replace a Job.
 	DatabaseBytes int64 `json:"-"`
 	// Store is the store that the Job accesses. The Jobs of a restore take theirs from RestoreFrom.
 	Store v1alpha1.EtcdBackupStoreSpec
@@ -40,6 +40,17 @@ func JobDefaults(c *v1alpha1.EtcdCluster, backups ...*v1alpha1.EtcdBackup) v1alp
 		}
 	}
 	return ptr.Deref(newest.Record.JobDefaults, v1alpha1.PodTemplate{})
+}
+
+// DatabaseBytes returns the size of the database in the newest of the backups that has one, or zero.
+func DatabaseBytes(backups []*v1alpha1.EtcdBackup) int64 {
+	var newest v1alpha1.EtcdBackupStatus
+	for _, b := range backups {
+		if b.Status.SizeBytes > 0 && (newest.StartTime == nil || newest.StartTime.Before(b.Status.StartTime)) {
+			newest = b.Status
+		}
+	}
+	return newest.SizeBytes
 }
 
 // JobDefaultsToRecord returns the value for status.record.jobDefaults of a backup. It omits environment variables, which

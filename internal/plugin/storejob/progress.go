@@ -61,9 +61,9 @@ func showDownload(out io.Writer) (set func(percent int), end func()) {
 			case <-time.After(session.ProgressInterval):
 			}
 
-			switch percent := current.Load(); {
-			case percent == notBegun: // The Job reports its merge.
-			case percent == previous:
+			switch percent := current.Load(); percent {
+			case notBegun: // The Job reports its merge.
+			case previous:
 				bar.Erase()
 				fmt.Fprintf(out, "Downloaded %d%%. The store or the connection to the Job is slow.\n", percent)
 			default:

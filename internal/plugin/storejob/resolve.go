@@ -207,7 +207,7 @@ func (r *resolver) selectByName(ctx context.Context) (*Selected, error) {
 	case ctx.Err() != nil:
 		return nil, err
 	case object == nil:
-		return nil, exit.Errorf(exit.Code(err), "%w, and no store could be searched for it: %w", objectErr, err)
+		return nil, exit.Errorf(exit.Code(err), "%w, and the search for it in the stores has failed: %w", objectErr, err)
 	case r.Backup == object.Object.Name &&
 		meta.FindStatusCondition(object.Object.Status.Conditions, v1alpha1.ConditionComplete).Reason == string(reason.NameReused):
 		return nil, fmt.Errorf("several backups are named %s, and they cannot be listed: %w. For that of the EtcdBackup, write etcdbackup/%[1]s", r.Backup, err)

@@ -14,7 +14,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/lib/etcdsettings"
 	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/lib/version"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -46,7 +45,7 @@ func (inv *Inventory) Settings(source string, store *v1alpha1.EtcdBackupStore) S
 		s.Job = ptr.Deref(c.Spec.Bootstrap.Job, s.Job)
 	}
 	if c != nil {
-		s.Defaults, s.DatabaseBytes = podsettings.JobDefaults(c.Spec), etcdsettings.QuotaBackendBytes(c.Spec)
+		s.Defaults = podsettings.JobDefaults(c.Spec)
 	}
 	return s
 }

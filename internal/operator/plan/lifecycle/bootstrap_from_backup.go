@@ -92,7 +92,7 @@ func runSendJob(c *state.Cluster, source *state.BackupSource, candidates []state
 // describeSendJob says what the Job does. A cluster that may start empty has no backup to copy until a member receives one.
 func describeSendJob(source *state.BackupSource, candidates []state.Member) string {
 	if source.MayStartEmpty && !slices.ContainsFunc(candidates, func(m state.Member) bool { return m.Agent.Snapshot != nil }) {
-		return fmt.Sprintf("A Job looks for the backup %s. If the store has no backup, the cluster may start empty.", source.Location)
+		return fmt.Sprintf("A Job looks for the backup %s, and reads it. The cluster starts empty only if the store has none.", source.Location)
 	}
 	return fmt.Sprintf("A Job reads the backup %s, and copies it to the members.", source.Location)
 }

@@ -158,7 +158,8 @@ func checkStorePVC(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdC
 func waitForBackup(ctx context.Context, sess *session.Session, w session.WaitOptions, b *v1alpha1.EtcdBackup) error {
 	start, line := time.Now(), session.ProgressLine{}
 	var rejection error
-	err := sess.WaitForObject(ctx, b, w.NeverSilent(), "The backup continues in the background: kubectl get etcdbackup "+b.Name, func(context.Context) (string, bool, error) {
+	afterTimeout := "The backup continues in the background: kubectl get etcdbackup " + b.Name
+	err := sess.WaitForObject(ctx, b, w.NeverSilent(), afterTimeout, func(context.Context) (string, bool, error) {
 		if failed := etcdcluster.FindTrueCondition(b.Status.Conditions, v1alpha1.ConditionFailed); failed != nil {
 			d := diagnosis.ForDisplay(b.Status.Conditions, b.Status.Diagnoses, failed.Type)
 			return "", false, exit.Errorf(exit.Failed, "EtcdBackup %s failed (%s): %s", b.Name, failed.Reason, output.FormatDiagnosis(d))
