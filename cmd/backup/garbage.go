@@ -1,28 +1,17 @@
 package main
 
-import (
-	"runtime"
-	"runtime/debug"
-)
+import "runtime/debug"
 
-const (
-	// tightGCPercent keeps the heap close to its live size. That is cheap for the buffers of uploads and segments, which have no pointers.
-	tightGCPercent = 25
-	// readerBallastBytes is never touched, and so takes no memory itself. It lets 12 MiB more garbage gather between two collections.
-	readerBallastBytes = 48 << 20
-)
+// writerGCPercent keeps the heap close to its live size. That is cheap for the buffers of uploads, which have no pointers.
+// A reader keeps the default: decrypting a segment leaves over 100 KiB of garbage, however small it is.
+const writerGCPercent = 25
 
 // tuneGarbageCollection sets up the collector for the operation, until the result is called.
 func (o *operation) tuneGarbageCollection() (restore func()) {
-	// Decrypting a segment leaves over 100 KiB of garbage, however small it is.
-	var ballast []byte
 	if isWriter := o.Save != nil || o.Archive != nil; !isWriter {
-		ballast = make([]byte, readerBallastBytes)
+		return func() {}
 	}
 
-	former := debug.SetGCPercent(tightGCPercent)
-	return func() {
-		debug.SetGCPercent(former)
-		runtime.KeepAlive(ballast)
-	}
+	former := debug.SetGCPercent(writerGCPercent)
+	return func() { debug.SetGCPercent(former) }
 }
