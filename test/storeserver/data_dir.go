@@ -58,7 +58,7 @@ func (d DataDir) Fill(leaveBytes int64) error {
 	if free <= leaveBytes {
 		return nil
 	}
-	if free > maxFillBytes {
+	if free-leaveBytes > maxFillBytes {
 		return fmt.Errorf("%s has %d GiB free, so it is no volume of its own. This test needs the local Kubernetes", d, free>>30)
 	}
 
