@@ -36,7 +36,8 @@ func TestControlPlane(t *testing.T) {
 	}{
 		{strings.TrimSpace(link), 200, "Opening the explorer"},
 		{base + "/api/v1/targets", 200, `"start":"/registry/",` +
-			`"readOnly":"The control plane's etcd is read-only here. Change its objects with kubectl.","reveals":false`},
+			`"readOnly":"The control plane's etcd is read-only here. Change its objects with kubectl.",` +
+			`"protectedPrefixes":["/registry/","/kubernetes.io/","/openshift.io/"],"reveals":false`},
 		{base + "/api/v1/targets/control-plane/level", 503, "certificates"},
 	} {
 		resp, err := browser.Get(tc.url)

@@ -122,7 +122,7 @@ dist/fake-gcs-server: FORCE
 	$(call images_build,github.com/fsouza/fake-gcs-server,,hack/tools)
 
 # The lock file is the target, and is marked as up to date only after npm has installed the packages.
-dist/azurite/package-lock.json dist/etcd3/package-lock.json: dist/%/package-lock.json: hack/tools/%/package.json hack/tools/%/package-lock.json
+dist/azurite/package-lock.json dist/etcd3/package-lock.json dist/json2ts/package-lock.json: dist/%/package-lock.json: hack/tools/%/package.json hack/tools/%/package-lock.json
 	@GOWORK=off go -C hack/cluster run ./cmd/machine -node
 	@mkdir -p $(@D)
 	@cp $^ $(@D)/

@@ -4,7 +4,7 @@ package explorer
 // padding, in both queries and responses. Revisions are numbers. Lease IDs are hexadecimal strings.
 //
 //	GET    targets                                        TargetList
-//	GET    targets/{target}                               Target, with its members
+//	GET    targets/{target}                               Position
 //	GET    targets/{target}/health                        HealthSample
 //	GET    targets/{target}/cluster                       clusterstatus.Status, or null if the target is not an EtcdCluster
 //	GET    targets/{target}/level?prefix&from&limit&revision   lines of LevelLine
@@ -16,6 +16,7 @@ package explorer
 //	GET    targets/{target}/download?key&revision&reveal  the stored bytes as a file; with text=true, Value.Text
 //	GET    targets/{target}/history?key&revision&reveal   History
 //	GET    targets/{target}/changes?prefix&revision       lines of ChangesLine
+//	GET    targets/{target}/deletion?prefix&revision      DeletionStart
 //	GET    targets/{target}/writers?key&prefix&revisions  keyspace.Writers, for the key if there is one
 //	GET    targets/{target}/archive/activity?from&to      query.Activity
 //	GET    targets/{target}/archive/changes?prefix&revision&deletions   lines of query.Changes
@@ -26,7 +27,7 @@ package explorer
 //	GET    targets/{target}/leases                        lines of Lease
 //	GET    targets/{target}/users                         lines of UsersLine
 //	GET    targets/{target}/compare?snapshot&prefix       lines of CompareLine
-//	POST   targets/{target}/preview                       Edit -> Preview: nothing is changed
+//	POST   targets/{target}/preview?reveal                Edit -> Preview: nothing is changed
 //	POST   targets/{target}/value                         Edit -> WriteResult: creates a key
 //	PUT    targets/{target}/value                         Edit -> WriteResult
 //	DELETE targets/{target}/value?key&modified            WriteResult
@@ -34,7 +35,7 @@ package explorer
 //	POST   targets/{target}/rename                        Move -> WriteResult
 //	POST   targets/{target}/writes/preview                lines of Write -> []WritePreview: nothing is changed
 //	POST   targets/{target}/writes/diff?reveal            Write -> WriteDiff: nothing is changed
-//	POST   targets/{target}/writes/apply                  lines of Write -> WriteResult: one transaction
+//	POST   targets/{target}/writes/apply?skipChanged      lines of Write -> AppliedWrites: one transaction
 //
 // The target ID@REVISION, also as a snapshot or a source, has the keys of the target ID as of that revision, read-only.
 //
@@ -65,31 +66,29 @@ type TargetList struct {
 type Target struct {
 	ID    string `json:"id"`
 	Title string `json:"title"`
+	// Login is nil unless the explorer connects to an EtcdCluster as a named etcd user. Title then names that user.
+	Login *Login `json:"login,omitempty"`
 	// Snapshot is nil unless the target is a snapshot file.
 	Snapshot *Snapshot `json:"snapshot,omitempty"`
 	// StartPrefix is the folder that the page opens first, such as "/registry/" for a control plane.
 	StartPrefix string `json:"start,omitempty"`
 	// ReadOnly is the reason why the target cannot be changed. It is empty if the target is writable.
 	ReadOnly string `json:"readOnly,omitempty"`
+	// ProtectedPrefixes lists, in a TargetList, the folders in which every write is refused, because Kubernetes manages them.
+	ProtectedPrefixes []string `json:"protectedPrefixes,omitempty"`
 	// CanReveal is true if the user may request the masked values of Secrets.
 	CanReveal bool `json:"reveals"`
 	// HasWAL is true in a TargetList if the user may read the write-ahead log; see wal.go.
 	HasWAL bool `json:"wal,omitempty"`
 	// HasArchive is true in a TargetList if the requests for the archive are available.
 	HasArchive bool `json:"archive,omitempty"`
-	// Members is set only in the response to targets/{target}.
-	Members []Member `json:"members,omitempty"`
 }
 
-// Member is the status that one etcd member reports.
-type Member struct {
-	Endpoint string `json:"endpoint"`
-	Version  string `json:"version,omitempty"`
-	Leader   bool   `json:"leader,omitempty"`
-	Learner  bool   `json:"learner,omitempty"`
-	Size     int64  `json:"size,omitempty"` // Size and InUse are database sizes in bytes.
-	InUse    int64  `json:"inUse,omitempty"`
-	Error    string `json:"error,omitempty"`
+// Login describes the etcd user of a target. Its permissions apply neither to the archive nor to the write-ahead log.
+type Login struct {
+	User string `json:"user"`
+	// ClusterTitle is the title of the target without the user.
+	ClusterTitle string `json:"clusterTitle"`
 }
 
 // LevelLine is one line in the listing of a folder. Exactly one field is set.
@@ -131,7 +130,8 @@ type Value struct {
 	Lease    string `json:"lease,omitempty"`
 	Size     int    `json:"size"`
 	// Format is protobuf, json, cbor, encrypted, text or binary.
-	Format     string `json:"format"`
+	Format string `json:"format"`
+	// APIVersion and Kind are set if Text is decoded. An application's JSON is not, even if it has these fields.
 	APIVersion string `json:"apiVersion,omitempty"`
 	Kind       string `json:"kind,omitempty"`
 	// Text is the readable form: the YAML of a Kubernetes object, or the value itself. It is empty for binary values.
@@ -148,6 +148,8 @@ type Value struct {
 	// ReadOnlyReason explains why the value cannot be edited, and names the alternative. It is empty if the value is
 	// editable.
 	ReadOnlyReason string `json:"refusal,omitempty"`
+	// Protected is true if Kubernetes manages the key, and the explorer refuses to change it.
+	Protected bool `json:"protected,omitempty"`
 	// EditCommand is the kubectl command that edits a key which Kubernetes manages. It is empty if none is known.
 	EditCommand string `json:"editCommand,omitempty"`
 	// RevealToEdit is true if the value is read-only because it is masked.
@@ -191,23 +193,38 @@ type Lease struct {
 	More           int      `json:"more,omitempty"` // More is the number of keys omitted from Keys.
 }
 
-// Edit is a request to write a key. The new value is either Text or Bytes.
+// Edit is a request to write a key. The new value is one of Text, Bytes and Revision.
 type Edit struct {
 	Key string `json:"key"`
 	// Modified is the revision that was read; 0 for a new key.
-	Modified int64  `json:"modified,omitempty"`
-	Text     string `json:"text,omitempty"`
-	Bytes    string `json:"bytes,omitempty"`
-	// Lease is the ID of an existing lease to attach a new key to. Empty means none.
+	Modified int64 `json:"modified,omitempty"`
+	// Text replaces Value.Text. It is stored as it is, unless the key has an object that Kubernetes manages.
+	Text  string `json:"text,omitempty"`
+	Bytes string `json:"bytes,omitempty"`
+	// Revision brings back the bytes and the lease that the key had then.
+	Revision int64 `json:"revision,omitempty"`
+	// Lease is the ID of an existing lease to attach a new key to. Empty means none. With Revision, it must be the
+	// lease that the Preview had.
 	Lease string `json:"lease,omitempty"`
 	// Seconds is the TTL of a lease to grant for a new key. Zero means none.
 	Seconds int64 `json:"seconds,omitempty"`
+	// Unconditional confirms Preview.Unreadable: the new key is written even if it exists.
+	Unconditional bool `json:"unconditional,omitempty"`
 }
 
-// Preview shows the effect of an Edit. Before and After have the format of Value.Text.
+// Preview shows the effect of an Edit.
 type Preview struct {
-	Before string `json:"before"`
-	After  string `json:"after"`
+	// Before is nil for a new key. After is rendered from the bytes to store, and has the lease that the key will have.
+	Before *Value `json:"before,omitempty"`
+	After  Value  `json:"after"`
+	// Unchanged is true if the key has these bytes and this lease already.
+	Unchanged bool `json:"unchanged,omitempty"`
+	// Seconds is the TTL of the lease that will be granted, or 0.
+	Seconds int64 `json:"seconds,omitempty"`
+	// EndedLease is the lease that the key had at Edit.Revision, if it no longer exists.
+	EndedLease string `json:"endedLease,omitempty"`
+	// Unreadable is true if the etcd user may not read the new key, so that it may exist.
+	Unreadable bool `json:"unreadable,omitempty"`
 }
 
 // Move is a request to rename or copy Key to Name. Modified is the mod revision that was read.

@@ -9,11 +9,13 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/query"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // Archive is the archive of a cluster. etcd's roles do not apply to it, and reading it takes a Job, so only the plugin offers it.
 // Package archived implements and documents the methods.
 type Archive interface {
+	Follow(timeline etcd.ClusterID)
 	Connect(context.Context) (*query.Client, error)
 	Find(revision int64) *keyspace.Client
 	Open(ctx context.Context, revision int64, onProgress func(string)) (*keyspace.Client, error)
@@ -34,6 +36,8 @@ func withArchive(handler func(*call, *query.Client) error) func(*call) error {
 		if c.resolved.Archive == nil {
 			return errNoArchive
 		}
+
+		_, _ = c.followTimeline() // While etcd does not answer, the archive stays on the last known timeline.
 		client, err := c.resolved.Archive.Connect(c.r.Context())
 		if err == nil {
 			err = handler(c, client)
@@ -106,6 +110,8 @@ func (c *call) serveOpen() error {
 	if archive == nil || revision == 0 {
 		return errNoArchive
 	}
+
+	_, _ = c.followTimeline() // While etcd does not answer, the archive stays on the last known timeline.
 	if archive.Find(revision) == nil {
 		switch revisions, err := c.connection.FindRevisions(c.r.Context(), ""); {
 		case err != nil: // Without a quorum, the archive still works.

@@ -3,28 +3,12 @@ package explorer
 import (
 	"context"
 	"errors"
-	"net/http"
 	"strings"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
 	"github.com/quorate/quorate/internal/explorer/keyspace"
-	"github.com/quorate/quorate/internal/lib/bounds"
 )
-
-// serveTarget responds with the target and the status of its members.
-func (c *call) serveTarget() error {
-	target := c.resolved.Target
-	for _, m := range c.Members(c.r.Context()) {
-		member := Member{Endpoint: m.Endpoint, Version: bounds.SanitizeText(m.Version), Leader: m.Leader, Learner: m.Learner, Size: m.Size, InUse: m.SizeInUse}
-		if m.Err != nil {
-			member.Error = toAPIError(m.Err).Message
-		}
-		target.Members = append(target.Members, member)
-	}
-	sendJSON(c.w, http.StatusOK, target)
-	return nil
-}
 
 // parsePage returns the page of a folder that the request selects.
 func (c *call) parsePage() (keyspace.Page, error) {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/explorer/kubevalue"
 )
 
 // call holds the state of one API request to a target.
@@ -35,7 +36,7 @@ func (s *Server) newAPIHandler() http.Handler {
 		permission   Permission
 		handler      func(*call) error
 	}{
-		{"GET", "", PermissionRead, (*call).serveTarget},
+		{"GET", "", PermissionRead, (*call).servePosition},
 		{"GET", "/health", PermissionRead, (*call).serveHealth},
 		{"GET", "/level", PermissionRead, (*call).serveLevel},
 		{"GET", "/sizes", PermissionRead, (*call).serveSizes},
@@ -47,6 +48,7 @@ func (s *Server) newAPIHandler() http.Handler {
 		{"GET", "/compare", PermissionRead, (*call).serveCompare},
 		{"GET", "/history", PermissionRead, (*call).serveHistory},
 		{"GET", "/changes", PermissionRead, (*call).serveChanges},
+		{"GET", "/deletion", PermissionRead, (*call).serveDeletionStart},
 		{"GET", "/writers", PermissionRead, (*call).serveWriters},
 		{"GET", "/archive/activity", PermissionRead, withArchive((*call).serveActivity)},
 		{"GET", "/archive/changes", PermissionRead, withArchive((*call).serveArchivedChanges)},
@@ -89,6 +91,9 @@ func (s *Server) serveTargets(w http.ResponseWriter, r *http.Request) {
 	list := TargetList{User: user.Name(), Targets: []Target{}}
 	for _, target := range targets {
 		target.HasWAL, target.HasArchive = target.WAL != nil, target.Archive != nil
+		if !s.AllowRegistryWrites {
+			target.ProtectedPrefixes = kubevalue.RegistryPrefixes
+		}
 		list.Targets = append(list.Targets, target.Target)
 	}
 	sendJSON(w, http.StatusOK, list)
@@ -204,13 +209,14 @@ func (c *call) authorize(permission Permission) error {
 
 // audit logs the user, verb and key, but never a value. Ordinary reads are logged at debug level, because they are of
 // no interest to the single user of a local explorer.
-func (c *call) audit(verb, key string) {
+func (c *call) audit(verb, key string, attributes ...any) {
 	level := slog.LevelInfo
 	switch verb {
 	case "get", "search", "history", "list", "watch":
 		level = slog.LevelDebug
 	}
-	c.Log.Log(c.r.Context(), level, "explorer", "user", c.user.Name(), "target", c.resolved.ID, "verb", verb, "key", fmt.Sprintf("%.300q", key))
+	request := []any{"user", c.user.Name(), "target", c.resolved.ID, "verb", verb, "key", fmt.Sprintf("%.300q", key)}
+	c.Log.Log(c.r.Context(), level, "explorer", append(request, attributes...)...)
 }
 
 // sendJSON writes body as a JSON response. A slow reader has writeTimeout to receive it.

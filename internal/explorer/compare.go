@@ -3,6 +3,7 @@ package explorer
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/quorate/quorate/internal/explorer/keyspace"
@@ -21,12 +22,14 @@ type Snapshot struct {
 	NewerBackup string `json:"newerBackup,omitempty"`
 	// Cluster is the ID of the target to compare with. It is empty if there is none.
 	Cluster string `json:"cluster,omitempty"`
+	// MemberIDs lists the members that the cluster had when the snapshot was taken. A snapshot records no cluster ID.
+	MemberIDs []uint64 `json:"-"`
 }
 
 // KeyState tells what has happened to a key since a snapshot.
 type KeyState string
 
-// These are the values of KeyState. Only values are compared, because a restore or a rewrite changes revisions.
+// These are the values of KeyState. Only values and leases are compared, because a restore or a rewrite changes revisions.
 const (
 	KeyDeleted   KeyState = "deleted"
 	KeyChanged   KeyState = "changed"
@@ -54,6 +57,8 @@ type CompareLine struct {
 	// HistoryFrom is the oldest revision that the cluster has. It is set with Revision, if the cluster's history has states that are
 	// newer than the snapshot file.
 	HistoryFrom int64 `json:"historyFrom,omitempty"`
+	// IsOtherCluster is set with Revision, if none of the members in the snapshot file is a member of the cluster.
+	IsOtherCluster bool `json:"otherCluster,omitempty"`
 }
 
 const (
@@ -96,46 +101,98 @@ func (c *call) serveCompare() error {
 			line.Revision)
 	case err != nil:
 		return err
-	case !isOwnPast && max(revisions.Oldest, snapshot.Snapshot.Revision+1) < revisions.Current:
+	case isOwnPast:
+		return c.sendLine(line)
+	}
+
+	line.IsOtherCluster = c.isOtherCluster(snapshot.Snapshot)
+	if max(revisions.Oldest, snapshot.Snapshot.Revision+1) < revisions.Current {
 		line.HistoryFrom = revisions.Oldest
 	}
 	return c.sendLine(line)
 }
 
+// isOtherCluster is false if the members of either side are unknown.
+func (c *call) isOtherCluster(snapshot *Snapshot) bool {
+	members := c.ListMemberIDs(c.r.Context())
+	hasCommonMember := slices.ContainsFunc(members, func(id uint64) bool { return slices.Contains(snapshot.MemberIDs, id) })
+	return len(members) > 0 && len(snapshot.MemberIDs) > 0 && !hasCommonMember
+}
+
 // streamDifferences sends all lines of a comparison except the last, which it returns.
 func (c *call) streamDifferences(before, after *keyspace.Client, prefix string) (line CompareLine, err error) {
 	line.Counts = map[KeyState]int{}
+	var pending []revertFacts
 	sentAt := time.Now()
-	line.Revision, err = keyspace.Compare(c.r.Context(), before, after, prefix, func(before, after keyspace.KeyValue) (err error) {
-		// A user who may not reveal a value could replace it with a guess, and learn from the comparison whether that is right.
-		isMasked := false
-		if !c.resolved.CanReveal && before.Modified != after.Modified {
-			if isMasked, err = c.hasSecrets(before.Value); err != nil {
-				return err
-			}
+
+	revision, skipped, err := keyspace.CompareChanges(c.r.Context(), before, after, prefix, func(before, after keyspace.KeyValue) error {
+		facts, err := c.compareKey(before, after)
+		if err != nil {
+			return err
 		}
-		if line.add(before, after, isMasked); time.Since(sentAt) < compareReportInterval {
-			return nil
+
+		pending = append(pending, facts)
+		isReportDue := time.Since(sentAt) >= compareReportInterval
+		if isReportDue || len(pending) == maxBatchWrites {
+			err, pending = c.addDifferences(&line, pending), pending[:0]
 		}
-		err = c.sendLine(line)
-		line.Differences, sentAt = nil, time.Now()
+		if err == nil && isReportDue {
+			err = c.sendLine(line)
+			line.Differences, sentAt = nil, time.Now()
+		}
 		return err
 	})
+	if line.Revision = revision; err != nil {
+		return line, err
+	}
+
+	if skipped > 0 {
+		line.Counts[KeyUnchanged] += skipped
+	}
+	err = c.addDifferences(&line, pending)
 	return line, err
 }
 
-func (l *CompareLine) add(before, after keyspace.KeyValue, assumeChanged bool) {
-	state := KeyUnchanged
-	switch {
-	case after.Key == "":
-		state = KeyDeleted
-	case before.Key == "":
-		state = KeyCreated
-	case assumeChanged || before.Value != after.Value:
-		state = KeyChanged
+func (c *call) compareKey(before, after keyspace.KeyValue) (revertFacts, error) {
+	facts := newRevertFacts(cmp.Or(before.Key, after.Key), before, after, after.Modified)
+	if c.resolved.CanReveal || before.Modified == after.Modified {
+		return facts, nil
 	}
-	if l.Counts[state]++; state != KeyUnchanged && l.Counts[state] <= maxDifferences {
-		key := encodeBase64(cmp.Or(before.Key, after.Key))
-		l.Differences = append(l.Differences, Difference{Key: key, State: state, Modified: after.Modified, Leased: before.Lease != 0 || after.Lease != 0})
+
+	// A user who may not reveal a value could replace it with a guess, and learn from the comparison whether that is right.
+	isMasked, err := c.hasSecrets(before.Value)
+	facts.hasSameValue = facts.hasSameValue && !isMasked
+	return facts, err
+}
+
+// addDifferences counts and lists keys. It checks a lease only if nothing else differs.
+func (c *call) addDifferences(line *CompareLine, keys []revertFacts) error {
+	var leases []int64
+	for _, f := range keys {
+		if f.modified != 0 && f.hasSameValue && f.pastLease != f.currentLease {
+			leases = append(leases, f.pastLease)
+		}
 	}
+	ended := endedLeases{}
+	if err := ended.check(c.r.Context(), c.Client, leases); err != nil {
+		return err
+	}
+
+	for _, f := range keys {
+		state := KeyChanged
+		switch {
+		case f.isUnchanged(ended):
+			state = KeyUnchanged
+		case f.modified == 0:
+			state = KeyDeleted
+		case !f.existed:
+			state = KeyCreated
+		}
+
+		if line.Counts[state]++; state != KeyUnchanged && line.Counts[state] <= maxDifferences {
+			isLeased := f.pastLease != 0 || f.currentLease != 0
+			line.Differences = append(line.Differences, Difference{Key: encodeBase64(f.key), State: state, Modified: f.modified, Leased: isLeased})
+		}
+	}
+	return nil
 }

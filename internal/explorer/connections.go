@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -36,6 +37,7 @@ type connection struct {
 	lastUsed            time.Time
 	traffic             trafficCounter
 	healthCache         healthCache
+	timeline            atomic.Uint64 // timeline is the cluster ID in the last Position, or 0.
 	// lifetime is canceled when the connection is closed, or earlier by load shedding.
 	lifetime context.Context
 	cancel   context.CancelCauseFunc
@@ -105,6 +107,13 @@ func (c *connectionPool) release(conn *connection, reusable bool) {
 	if !reusable || conn.dropped {
 		c.drop(conn)
 	}
+}
+
+// discard is drop for a caller that does not hold c.mu.
+func (c *connectionPool) discard(conn *connection) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.drop(conn)
 }
 
 // drop makes the next request reconnect, and closes conn if it is not in use. The caller holds c.mu.

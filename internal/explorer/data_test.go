@@ -151,7 +151,7 @@ func TestConflict(t *testing.T) {
 	firstRevision := putKey(t, etcd, "a", "1")
 	edit := Edit{Key: encodeBase64("a"), Modified: firstRevision, Text: "2"}
 	status, text := b.fetch("POST", apiPath("preview"), edit)
-	if p := mustDecode[Preview](b, status, text); p.Before != "1" || p.After != "2" {
+	if p := mustDecode[Preview](b, status, text); p.Before.Text != "1" || p.After.Text != "2" {
 		t.Errorf("the preview is %v", p)
 	}
 	secondRevision := putKey(t, etcd, "a", "other")

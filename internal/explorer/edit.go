@@ -4,178 +4,124 @@ import (
 	"cmp"
 	"errors"
 	"net/http"
-	"strconv"
+
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/explorer/kubevalue"
-	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
-// maxLeaseSeconds is the largest TTL that etcd grants.
-const maxLeaseSeconds = 9_000_000_000
-
-// maxLeaseIDLength is the length of the longest lease ID in hexadecimal.
-const maxLeaseIDLength = len("-8000000000000000")
-
-// validatedEdit is an Edit that passed validation. It holds the key as it was read, and the value to store.
-type validatedEdit struct {
-	original keyspace.KeyValue
-	value    string
-	lease    int64
-	// leaseSeconds is the TTL of a lease to grant, or 0 for none.
-	leaseSeconds int64
-	// before and after are the readable forms of the old and new values.
-	before, after string
-	// hasSecrets is true if before contains Secret data.
-	hasSecrets bool
-}
-
-// parseEdit decodes and validates the Edit in the request body. It rejects edits that would lose data.
-func (c *call) parseEdit() (validatedEdit, error) {
-	var edit Edit
-	if err := c.decodeBody(&edit); err != nil {
-		return validatedEdit{}, err
-	}
-	key, err := decodeBase64("key", edit.Key)
-	if err != nil {
-		return validatedEdit{}, err
-	}
-	if key == "" {
-		return validatedEdit{}, Errorf(CodeInvalid, "A key needs a name.")
-	}
-	if edit.Bytes, err = decodeBase64("bytes", edit.Bytes); err != nil {
-		return validatedEdit{}, err
-	}
-	if edit.Text != "" && edit.Bytes != "" {
-		return validatedEdit{}, Errorf(CodeInvalid, "Specify either text or bytes, not both.")
-	}
-	if edit.Modified == 0 {
-		if err := c.checkCreation(key, edit.Text+edit.Bytes); err != nil {
-			return validatedEdit{}, err
-		}
-		return c.validateCreate(key, edit)
-	}
-	var validated validatedEdit
-	revealErr := c.authorize(PermissionReveal) // Authorize first: the callback holds the decode slot, which blocks other requests.
-	err = c.withOriginal(key, edit.Modified, func(kv keyspace.KeyValue) error {
-		hasSecrets := kubevalue.HasSecrets([]byte(kv.Value))
-		if revealErr != nil && hasSecrets {
-			return revealErr
-		}
-		validated, err = c.validateUpdate(kv, edit)
-		validated.hasSecrets = hasSecrets
-		return err
-	})
-	return validated, err
-}
-
-func (c *call) validateCreate(key string, edit Edit) (validated validatedEdit, err error) {
-	if edit.Lease != "" {
-		lease := bounds.Truncate(edit.Lease, maxLeaseIDLength) // strconv's error copies its input
-		if validated.lease, err = strconv.ParseInt(lease, 16, 64); err != nil {
-			return validatedEdit{}, Errorf(CodeInvalid, "The lease %q is not a hexadecimal number.", lease)
-		}
-	}
-	if edit.Seconds < 0 || edit.Seconds > maxLeaseSeconds || edit.Seconds > 0 && edit.Lease != "" {
-		return validatedEdit{}, Errorf(CodeInvalid, "Specify either an existing lease or a TTL of 1 to %d seconds.", maxLeaseSeconds)
-	}
-	validated.original.Key, validated.value, validated.leaseSeconds = key, edit.Text+edit.Bytes, edit.Seconds
-	err = c.limits.withDecodeSlot(c.r.Context(), c.resolved.ID, func() { validated.after = displayText(validated.value) })
-	return validated, err
-}
-
-// withOriginal calls fn with the version of the key that the browser read, identified by its mod revision. It returns
-// a *keyspace.Conflict if that version is not found.
-func (c *call) withOriginal(key string, modified int64, fn func(keyspace.KeyValue) error) error {
-	var fnErr error
-	callIfUnchanged := func(kv keyspace.KeyValue) {
-		if kv.Modified != modified {
-			fnErr = &keyspace.Conflict{Key: key, Current: &kv}
-			return
-		}
-		fnErr = fn(kv)
-	}
-	err := c.withValue(key, modified, callIfUnchanged)
-	if errors.Is(err, keyspace.ErrCompacted) {
-		err = c.withValue(key, 0, callIfUnchanged) // The key may be unchanged although the revision was compacted.
-	}
-	if errors.Is(err, keyspace.ErrNoKey) {
-		err = &keyspace.Conflict{Key: key}
-	}
-	return cmp.Or(err, fnErr)
-}
-
-// validateUpdate checks an edit of an existing key, and encodes the value to store.
-func (c *call) validateUpdate(kv keyspace.KeyValue, edit Edit) (validatedEdit, error) {
-	before := c.describeValue(kv, kubevalue.Revealed)
-	if before.ReadOnlyReason != "" {
-		return validatedEdit{}, Errorf(CodeRejected, "%s", before.ReadOnlyReason)
-	}
-	validated := validatedEdit{original: kv, value: edit.Text + edit.Bytes, before: before.Text}
-	switch {
-	case before.Kind != "":
-		text := edit.Text
-		if edit.Bytes != "" { // An earlier value is being restored. It must still be the same object.
-			text = kubevalue.Read([]byte(edit.Bytes), kubevalue.Revealed).YAML
-		}
-		value, err := kubevalue.Edit([]byte(kv.Value), text)
-		if err != nil {
-			return validatedEdit{}, Errorf(CodeRejected, "The value cannot be saved: %v.", err)
-		}
-		validated.value = string(value)
-	case (before.Format == "binary" || before.Format == "protobuf") && edit.Bytes == "":
-		return validatedEdit{}, Errorf(CodeRejected, "This value is binary: saving it as text would corrupt it.")
-	}
-	if c.isProtected(kv.Key, validated.value) {
-		return validatedEdit{}, Errorf(CodeRejected, managedKeyReason)
-	}
-	validated.after = displayText(validated.value)
-	return validated, nil
-}
-
-// displayText returns value in the format of Value.Text, with Secret data revealed.
-func displayText(value string) string {
-	return renderValue(keyspace.KeyValue{Value: value}, kubevalue.Revealed).Text
-}
-
-// servePreview responds with the values before and after an edit, without writing.
+// servePreview responds with the values before and after an edit, without writing. Both are rendered from their bytes.
 func (c *call) servePreview() error {
-	edit, err := c.parseEdit()
+	plan, err := c.planEdit()
 	if err != nil {
 		return err
 	}
-	if edit.hasSecrets {
-		c.audit("reveal", edit.original.Key) // The response contains the stored Secret data.
+
+	visibility, err := c.parseVisibility(plan.original.Key)
+	if err != nil {
+		return err
 	}
-	sendJSON(c.w, http.StatusOK, Preview{Before: edit.before, After: edit.after})
+
+	c.audit("get", plan.original.Key)
+	preview, err := c.renderPreview(plan, visibility)
+	if err == nil && preview.Before == nil {
+		preview.Unreadable, err = c.checkNameIsFree(plan.original.Key)
+	}
+	if err != nil {
+		return err
+	}
+	sendJSON(c.w, http.StatusOK, preview)
 	return nil
 }
 
+func (c *call) renderPreview(plan editPlan, visibility kubevalue.SecretVisibility) (Preview, error) {
+	exists := plan.original.Modified != 0
+	preview := Preview{
+		Unchanged:  exists && plan.value == plan.original.Value && plan.lease == plan.original.Lease,
+		Seconds:    plan.leaseSeconds,
+		EndedLease: formatLeaseID(plan.endedLease),
+	}
+
+	afterVisibility := visibility
+	if !plan.hasStoredSecrets {
+		afterVisibility = kubevalue.Revealed // Any Secret data comes from this request.
+	}
+
+	err := c.limits.withDecodeSlot(c.r.Context(), c.resolved.ID, func() {
+		if exists {
+			preview.Before = new(renderValue(plan.original, visibility))
+		}
+		preview.After = renderValue(keyspace.KeyValue{Key: plan.original.Key, Value: plan.value, Lease: plan.lease}, afterVisibility)
+	})
+	return preview, err
+}
+
+// checkNameIsFree returns a *keyspace.Conflict if key exists. It cannot tell if the etcd user may not read the key.
+func (c *call) checkNameIsFree(key string) (isUnreadable bool, err error) {
+	if err := c.readSlots.Acquire(c.r.Context(), 1); err != nil {
+		return false, err
+	}
+	defer c.readSlots.Release(1)
+
+	err = c.GetEach(c.r.Context(), []string{key}, func(current keyspace.KeyValue) error {
+		if current.Modified != 0 {
+			return &keyspace.Conflict{Key: key, Current: &current}
+		}
+		return nil
+	})
+	if errors.Is(err, rpctypes.ErrPermissionDenied) {
+		return true, nil
+	}
+	return false, err
+}
+
 func (c *call) serveCreate() error {
-	edit, err := c.parseEdit()
+	plan, err := c.planWrite()
 	if err != nil {
 		return err
 	}
-	if edit.original.Modified != 0 {
+	if plan.original.Modified != 0 {
 		return Errorf(CodeInvalid, "Do not specify a revision for a new key.")
 	}
-	c.audit("create", edit.original.Key)
-	if edit.leaseSeconds > 0 {
-		return c.sendWriteResult(c.CreateWithTTL(c.r.Context(), edit.original.Key, edit.value, edit.leaseSeconds))
+
+	create := c.Create
+	if plan.request.Unconditional {
+		isUnreadable, err := c.checkNameIsFree(plan.original.Key)
+		if err != nil {
+			return err
+		}
+		if isUnreadable { // A user that may read the key always gets the condition.
+			create = c.Overwrite
+		}
 	}
-	return c.sendWriteResult(c.Create(c.r.Context(), edit.original.Key, edit.value, edit.lease))
+
+	c.audit("create", plan.original.Key)
+	return c.sendWriteResult(c.WithNewLease(c.r.Context(), plan.leaseSeconds, func(granted int64) (int64, error) {
+		return create(c.r.Context(), plan.original.Key, plan.value, cmp.Or(granted, plan.lease))
+	}))
 }
 
 func (c *call) serveUpdate() error {
-	edit, err := c.parseEdit()
+	plan, err := c.planWrite()
 	if err != nil {
 		return err
 	}
-	if edit.original.Modified == 0 {
+	if plan.original.Modified == 0 {
 		return Errorf(CodeInvalid, "An edit needs the revision at which the key was read.")
 	}
-	c.audit("update", edit.original.Key)
-	return c.sendWriteResult(c.Put(c.r.Context(), edit.original, edit.value))
+
+	c.audit("update", plan.original.Key)
+	return c.sendWriteResult(c.Put(c.r.Context(), plan.original, plan.value, plan.lease))
+}
+
+// planWrite is planEdit for a request that writes. A revision is brought back only with the lease that its preview had.
+func (c *call) planWrite() (editPlan, error) {
+	plan, err := c.planEdit()
+	if err == nil && plan.request.Revision != 0 && plan.request.Lease != formatLeaseID(plan.lease) {
+		return editPlan{}, Errorf(CodeRejected, "The lease has ended since the review. Nothing was changed. Review the change again.")
+	}
+	return plan, err
 }
 
 // sendWriteResult responds with the revision of a write, or returns err if the write failed.

@@ -24,6 +24,8 @@ const (
 	CodeNotFound        = "missing"     // The target, key or lease does not exist.
 	CodeRejected        = "refused"     // The request is not allowed, regardless of permissions.
 	CodeUnavailable     = "unavailable" // The etcd cluster does not respond.
+	CodeHibernated      = "hibernated"  // The EtcdCluster has spec.hibernated, and no running member.
+	CodeDeleted         = "deleted"     // The EtcdCluster was deleted after the explorer had started.
 	CodeFull            = "full"        // The database is at its quota. etcd can apply a write, and still report this.
 	CodeInvalid         = "invalid"     // The request is malformed.
 	CodeArchive         = "archive"     // The Job that reads the archive has failed, or its store.
@@ -35,7 +37,7 @@ var httpStatusByCode = map[string]int{
 	CodeConflict: http.StatusConflict, CodeCompacted: http.StatusGone, CodeDenied: http.StatusForbidden, CodeNotFound: http.StatusNotFound,
 	CodeRejected: http.StatusUnprocessableEntity, CodeUnavailable: http.StatusServiceUnavailable, CodeInvalid: http.StatusBadRequest,
 	CodeBusy: http.StatusTooManyRequests, CodeUnauthenticated: http.StatusUnauthorized, CodeFull: http.StatusInsufficientStorage,
-	CodeArchive: http.StatusBadGateway,
+	CodeArchive: http.StatusBadGateway, CodeHibernated: http.StatusServiceUnavailable, CodeDeleted: http.StatusNotFound,
 }
 
 func (e *Error) Error() string { return e.Message }

@@ -85,7 +85,7 @@ type longVersionServer struct {
 }
 
 func (*longVersionServer) Status(context.Context, *etcdserverpb.StatusRequest) (*etcdserverpb.StatusResponse, error) {
-	return &etcdserverpb.StatusResponse{Header: &etcdserverpb.ResponseHeader{}, Leader: 1, Version: strings.Repeat("v", 1<<20)}, nil
+	return &etcdserverpb.StatusResponse{Header: &etcdserverpb.ResponseHeader{}, Leader: 1, Version: strings.Repeat("v", bounds.MaxResponseBytes/2)}, nil
 }
 
 func TestMemberVersionIsBounded(t *testing.T) {
@@ -96,7 +96,7 @@ func TestMemberVersionIsBounded(t *testing.T) {
 	t.Cleanup(member.Stop)
 	recorder := httptest.NewRecorder()
 	handler := newSharedHandler(t, newTestTarget(keyspace.Target{Endpoints: []string{listener.Addr().String()}}))
-	handler.ServeHTTP(recorder, httptest.NewRequest("GET", "/api/v1/targets/etcd", nil))
+	handler.ServeHTTP(recorder, httptest.NewRequest("GET", "/api/v1/targets/etcd/health", nil))
 	if text := recorder.Body.String(); len(text) > 2*bounds.MaxTextBytes || !strings.Contains(text, "vvv") {
 		t.Errorf("%d bytes: %.200s", len(text), text)
 	}

@@ -7,12 +7,13 @@ import (
 	"testing/synctest"
 
 	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/explorer/kubevalue"
 )
 
 // TestDecodeQueueIsFair verifies that a cluster waits for only one request of another cluster, however many are queued.
 func TestDecodeQueueIsFair(t *testing.T) {
 	for name, request := range map[string]func(*call){
-		"new key":  func(c *call) { _, _ = c.validateCreate("a", Edit{Text: "1"}) },
+		"new key":  func(c *call) { _, _ = c.renderPreview(editPlan{value: "1"}, kubevalue.Masked) },
 		"conflict": func(c *call) { _ = c.newConflictError(&keyspace.Conflict{Current: &keyspace.KeyValue{}}) },
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -1,6 +1,8 @@
 package explorer
 
 import (
+	"errors"
+
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/explorer/kubevalue"
 )
@@ -10,9 +12,10 @@ func (c *call) serveCopy() error {
 	if err != nil {
 		return err
 	}
-	c.audit("copy", source.Key)
-	c.audit("create", name)
-	return c.sendWriteResult(c.Create(c.r.Context(), name, source.Value, 0)) // The copy has no lease, so that it does not expire with the source.
+	revision, err := c.Create(c.r.Context(), name, source.Value, 0) // The copy has no lease, so that it does not expire with the source.
+	err = explainTakenName(err, name)
+	c.auditMove("copy", source.Key, name, err)
+	return c.sendWriteResult(revision, err)
 }
 
 func (c *call) serveRename() error {
@@ -30,9 +33,36 @@ func (c *call) serveRename() error {
 	if protected {
 		return Errorf(CodeRejected, "Kubernetes manages this key and would not find it under another name.")
 	}
-	c.audit("rename", source.Key)
-	c.audit("create", name)
-	return c.sendWriteResult(c.Rename(c.r.Context(), source, name))
+	revision, err := c.Rename(c.r.Context(), source, name)
+	err = explainTakenName(err, name)
+	c.auditMove("rename", source.Key, name, err)
+	return c.sendWriteResult(revision, err)
+}
+
+// auditMove logs a copy or a rename with its result. It logs the new name as created unless the write has certainly failed.
+func (c *call) auditMove(verb, key, name string, err error) {
+	var result []any
+	switch _, isConflict := errors.AsType[*keyspace.Conflict](err); {
+	case errors.Is(err, keyspace.ErrOutcomeUnknown):
+		result = []any{"outcome", "unknown"}
+	case isConflict:
+		c.audit(verb, key, "refused", CodeConflict)
+		return
+	case err != nil:
+		c.audit(verb, key, "refused", toAPIError(err).Code)
+		return
+	}
+
+	c.audit(verb, key, result...)
+	c.audit("create", name, result...)
+}
+
+// explainTakenName converts a conflict at the new name, which the user has never read. It returns other errors unchanged.
+func explainTakenName(err error, name string) error {
+	if conflict, ok := errors.AsType[*keyspace.Conflict](err); ok && conflict.Key == name {
+		return Errorf(CodeRejected, "A key named %q already exists. Nothing was changed. Choose another name, or delete that key first.", name)
+	}
+	return err
 }
 
 // parseMove decodes and validates the Move in the request body. It returns the source key and the new name.

@@ -61,9 +61,7 @@ func (c *call) sampleHealth() (HealthSample, error) {
 	// The endpoints of an EtcdCluster are those of the pods that were running when the connection was opened.
 	lacksEndpoint := slices.ContainsFunc(cache.sample.Members, func(m health.Member) bool { return m.State == health.Connected })
 	if lacksEndpoint && c.resolved.ReadClusterStatus != nil && now.Sub(cache.firstSampledAt) > minReconnectInterval {
-		c.connections.mu.Lock()
-		defer c.connections.mu.Unlock()
-		c.connections.drop(c.connection)
+		c.connections.discard(c.connection)
 	}
 	return cache.sample, cache.err
 }

@@ -1,15 +1,10 @@
 package explorer
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"strings"
 	"testing"
-
-	clientv3 "go.etcd.io/etcd/client/v3"
-
-	"github.com/quorate/quorate/internal/explorer/keyspace"
 )
 
 // TestPastRevision verifies that a past revision is read-only, and that a comparison with it confirms no guess of a Secret.
@@ -44,39 +39,5 @@ func TestPastRevision(t *testing.T) {
 		if e := b.requireError("GET", apiPath("compare", "snapshot", target.ID+id), nil); e.Code != CodeInvalid {
 			t.Errorf("%s: %+v", id, e)
 		}
-	}
-}
-
-// TestRevertInterrupted verifies that the outcome of a canceled revert is exact, and that a new plan has only the rest.
-func TestRevertInterrupted(t *testing.T) {
-	t.Parallel()
-	target, etcd, _ := startCluster(t, "a")
-	var revision int64
-	for i := range 2*maxBatchWrites + 1 {
-		revision = putKey(t, etcd, fmt.Sprintf("k%03d", i), "old")
-	}
-	_, err := etcd.Delete(t.Context(), "k", clientv3.WithPrefix())
-	must(t, err)
-	c, err := target.Connect(t.Context())
-	must(t, err)
-	defer c.Close()
-	plan := func() *RevertPlan {
-		p, err := PlanRevert(t.Context(), c.At(revision), c, c, RevertOptions{}, func(int) {})
-		must(t, err)
-		return p
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	outcome, err := plan().Apply(ctx, c, func(int) { cancel() })
-	if count, _ := c.Count(t.Context(), ""); err == nil || len(outcome.Written) != maxBatchWrites || count != maxBatchWrites {
-		t.Fatalf("reported %d writes, and etcd has %d keys: %v", len(outcome.Written), count, err)
-	}
-
-	rest := plan()
-	_, err = etcd.Compact(t.Context(), putKey(t, etcd, "k200", "newer"))
-	must(t, err)
-	outcome, err = rest.Apply(t.Context(), c, func(int) {})
-	var kv keyspace.KeyValue
-	if kv, _ = c.Get(t.Context(), "k200", 0); err != nil || len(outcome.Written) != maxBatchWrites || len(outcome.Conflicts) != 1 || kv.Value != "newer" {
-		t.Errorf("wrote %d keys, left %q, and k200 is %q: %v", len(outcome.Written), outcome.Conflicts, kv.Value, err)
 	}
 }

@@ -68,6 +68,15 @@ func (u localUser) ResolveTarget(_ context.Context, target string, permission Pe
 	return ResolvedTarget{}, Errorf(CodeNotFound, "There is no target %q here.", target)
 }
 
+// WithLogin returns the target as an etcd user sees it. An empty user changes nothing.
+func (t Target) WithLogin(user string) Target {
+	if user != "" {
+		t.Login = &Login{User: user, ClusterTitle: t.Title}
+		t.Title += " as " + user
+	}
+	return t
+}
+
 // CheckPermission returns an *Error if the target's settings deny the permission, regardless of the user.
 func (t Target) CheckPermission(permission Permission) error {
 	switch {

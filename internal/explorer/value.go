@@ -8,11 +8,9 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/explorer/kubevalue"
-	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
 // withValue fetches a key and calls fn with it. It holds a read slot and the decode slot while fn runs, to limit
@@ -166,70 +164,4 @@ func (c *call) serveHistory() error {
 	}
 	sendJSON(c.w, http.StatusOK, history)
 	return nil
-}
-
-// describeValue is like renderValue, but ReadOnlyReason also covers read-only targets, protected keys and masked values.
-func (c *call) describeValue(kv keyspace.KeyValue, visibility kubevalue.SecretVisibility) Value {
-	v := renderValue(kv, visibility)
-	switch {
-	case c.resolved.ReadOnly != "":
-		v.ReadOnlyReason = c.resolved.ReadOnly
-	case c.isProtected(kv.Key, kv.Value):
-		v.ReadOnlyReason, v.EditCommand = managedKeyReason, kubectlEditCommand(v)
-	case v.Masked:
-		v.ReadOnlyReason, v.RevealToEdit = "Secret data in this value is masked. Reveal it to edit the value.", true
-	}
-	return v
-}
-
-// renderValue converts kv to its readable form. It sets ReadOnlyReason only if the value itself prevents an edit.
-func renderValue(kv keyspace.KeyValue, visibility kubevalue.SecretVisibility) Value {
-	stored := []byte(kv.Value)
-	v := Value{Key: encodeBase64(kv.Key), Created: kv.Created, Modified: kv.Modified, Writes: kv.Version, Lease: formatLeaseID(kv.Lease), Size: len(stored)}
-	if len(stored) > maxDisplayBytes {
-		v.setType(kubevalue.TypeOf(stored), kubevalue.HasSecrets(stored), visibility)
-		v.Note = fmt.Sprintf("The value is %.1f MiB. Values larger than 1 MiB are not shown. Download it.", float64(len(stored))/(1<<20))
-		v.ReadOnlyReason = "It is larger than 1 MiB, and can only be downloaded here."
-		return v
-	}
-	decoded := kubevalue.Read(stored, visibility)
-	decoded.ReadOnly = bounds.SanitizeText(decoded.ReadOnly) // a decoder's error may quote the value
-	isObject, isLossy := decoded.Kind != "", decoded.Format == kubevalue.JSON && !utf8.Valid(stored)
-	if isLossy && !isObject {
-		decoded.Format = kubevalue.Binary
-	}
-	v.setType(decoded, decoded.HasSecrets, visibility)
-	switch {
-	case decoded.YAML != "":
-		v.Text, v.Note = decoded.YAML, decoded.Incomplete
-	case decoded.Fields != "":
-		v.Text, v.Note, v.RawFields = decoded.Fields, decoded.ReadOnly, true
-	case isObject || isRegistryKey(kv.Key) || decoded.Format.IsOnlyKubernetes():
-		v.Note = decoded.ReadOnly
-	}
-	if !isObject && !v.Masked && (decoded.Format == kubevalue.Text || decoded.Format == kubevalue.JSON) {
-		v.Text = kv.Value
-	}
-	switch {
-	case isLossy && isObject:
-		v.ReadOnlyReason = "It contains bytes that are not valid UTF-8, and an edit would lose them."
-	case isObject, decoded.Format == kubevalue.Encrypted, decoded.Format == kubevalue.CBOR:
-		v.ReadOnlyReason = decoded.ReadOnly
-	}
-	if !v.Masked {
-		v.Bytes = encodeBase64(kv.Value)
-	}
-	return v
-}
-
-func (v *Value) setType(decoded kubevalue.Value, hasSecrets bool, visibility kubevalue.SecretVisibility) {
-	v.Format, v.APIVersion, v.Kind = strings.ToLower(string(decoded.Format)), bounds.SanitizeText(decoded.APIVersion), bounds.SanitizeText(decoded.Kind)
-	v.Masked, v.Revealed = hasSecrets && visibility == kubevalue.Masked, hasSecrets && visibility == kubevalue.Revealed
-}
-
-func formatLeaseID(id int64) string {
-	if id == 0 {
-		return ""
-	}
-	return strconv.FormatInt(id, 16)
 }

@@ -2,7 +2,6 @@ package explorer
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"net/http"
 	"slices"
@@ -25,33 +24,52 @@ type Write struct {
 	Key string `json:"key"`
 	// Bytes is the new value in base64url.
 	Bytes string `json:"bytes,omitempty"`
-	// Source is the ID of a target, such as a snapshot, that has the new value under the same key. The value does not
-	// pass through the browser. Revision is the revision to read there; 0 suits only a source that never changes.
+	// Source is the ID of a target, such as a snapshot, from which the key is brought back with its lease, as by the revert command. The
+	// value does not pass through the browser. Revision is the revision to read there; 0 suits only a source that never changes.
 	Source   string `json:"source,omitempty"`
 	Revision int64  `json:"revision,omitempty"`
-	Delete   bool   `json:"delete,omitempty"`
-	// Modified is WritePreview.Modified. A preview ignores it.
+	// IncludeExpired brings the key back even if its lease has ended.
+	IncludeExpired bool `json:"includeExpired,omitempty"`
+	Delete         bool `json:"delete,omitempty"`
+	// Modified is the mod revision that the user has seen, or 0 for no key. A preview uses it only with Source.
 	Modified int64 `json:"modified,omitempty"`
 }
 
-// These are the values of WritePreview.Effect.
+// WriteEffect is what a Write does with its key, or why it leaves the key.
+type WriteEffect string
+
+// These are the values of WriteEffect.
 const (
-	EffectCreate    = "create"
-	EffectUpdate    = "update"
-	EffectDelete    = "delete"
-	EffectUnchanged = "unchanged"
-	EffectRefused   = "refused"
+	EffectCreate    WriteEffect = "create"
+	EffectUpdate    WriteEffect = "update"
+	EffectDelete    WriteEffect = "delete"
+	EffectUnchanged WriteEffect = "unchanged"
+	EffectRefused   WriteEffect = "refused"
+	// EffectKept is for a key from a source that was written after the user saw it.
+	EffectKept WriteEffect = "kept"
+	// EffectExpired is for a key from a source whose lease has ended.
+	EffectExpired WriteEffect = "expired"
 )
 
 // WritePreview is the effect that a Write would have now.
 type WritePreview struct {
-	Effect string `json:"effect"`
+	Effect WriteEffect `json:"effect"`
 	// Reason explains EffectRefused.
 	Reason string `json:"reason,omitempty"`
 	// Modified is the key's mod revision, or 0 if the key does not exist.
 	Modified int64 `json:"modified"`
 	// Size is the size of the new value in bytes.
 	Size int `json:"size"`
+	// Lease describes what a key from a source gets. It is empty if the key has no lease before and after.
+	Lease string `json:"lease,omitempty"`
+}
+
+// AppliedWrites is the result of a batch.
+type AppliedWrites struct {
+	// Revision is 0 if nothing was written.
+	Revision int64 `json:"revision"`
+	// Skipped lists the keys that have changed since the preview, or whose lease has ended. It needs the parameter skipChanged.
+	Skipped []string `json:"skipped,omitempty"`
 }
 
 // WriteDiff holds the values before and after a Write. A value is nil if the key does not exist on that side.
@@ -101,34 +119,36 @@ func (w *Write) decode() (err error) {
 	return err
 }
 
-// loadSource sets w.Bytes to the value in w.Source, if there is one. Secret data needs PermissionReveal on the source,
-// because the user may be able to read it in the destination.
-func (c *call) loadSource(w *Write) error {
+// loadSource returns the key in w.Source, if there is one, and sets w.Bytes to its value. Secret data needs PermissionReveal on the
+// source, because the user may be able to read it in the destination.
+func (c *call) loadSource(w *Write) (kv keyspace.KeyValue, err error) {
 	if w.Source == "" {
-		return nil
+		return kv, nil
 	}
+
 	ctx := c.r.Context()
 	source, err := c.resolvePastOrPresent(w.Source, PermissionRead)
 	if err != nil {
-		return err
+		return kv, err
 	}
 	if c.Shared && source.ID != c.resolved.ID { // Its audit log and its memory budget attribute a request to one cluster.
-		return Errorf(CodeRejected, "The shared explorer does not copy keys between clusters. Export and import them.")
+		return kv, Errorf(CodeRejected, "The shared explorer does not copy keys between clusters. Export and import them.")
 	}
 	conn, release, err := c.connections.acquire(ctx, source)
 	if err != nil {
-		return err
+		return kv, err
 	}
 	defer release(true)
-	kv, err := source.selectKeys(conn).Get(ctx, w.Key, w.Revision)
+
+	kv, err = source.selectKeys(conn).Get(ctx, w.Key, w.Revision)
 	if w.Bytes = kv.Value; err != nil || source.CanReveal {
-		return source.explainCompaction(err)
+		return kv, source.explainCompaction(err)
 	}
 	hasSecrets, err := c.hasSecrets(kv.Value)
 	if hasSecrets {
-		return source.CheckPermission(PermissionReveal)
+		return kv, source.CheckPermission(PermissionReveal)
 	}
-	return err
+	return kv, err
 }
 
 // hasSecrets calls kubevalue.HasSecrets while it holds the decode slot.
@@ -137,110 +157,81 @@ func (c *call) hasSecrets(value string) (found bool, err error) {
 	return found, err
 }
 
-// previewWrites authorizes the writes in the request body, and calls visit with the effect of each. The preview and the
-// transaction both use it, so they follow the same rules.
-func (c *call) previewWrites(visit func(Write, WritePreview) error) error {
-	writes, err := c.parseWrites(maxBatchWrites)
-	if err == nil && slices.ContainsFunc(writes, func(w Write) bool { return w.Delete }) {
-		err = c.authorize(PermissionDelete)
-	}
-	if err != nil {
-		return err
-	}
-	keys := make([]string, len(writes))
-	for i, w := range writes {
-		keys[i] = w.Key
-	}
-	if err := c.readSlots.Acquire(c.r.Context(), 1); err != nil {
-		return err
-	}
-	defer c.readSlots.Release(1)
-	hosted, err := findHostedPrefixes(c.r.Context(), c.Client, c.checkProtected, keys...)
-	if err != nil {
-		return err
-	}
-	return c.GetEach(c.r.Context(), keys, func(current keyspace.KeyValue) error {
-		w := writes[0]
-		writes = writes[1:]
-		if err := c.loadSource(&w); err != nil {
-			return err
-		}
-		preview, err := c.previewWrite(w, current, hosted)
-		if err != nil {
-			return err
-		}
-		return visit(w, preview)
-	})
-}
-
-func (c *call) previewWrite(w Write, current keyspace.KeyValue, hosted hostedPrefixes) (p WritePreview, err error) {
-	protected, err := c.checkProtected(w.Key, current.Value, w.Bytes)
-	if err != nil {
-		return p, err
-	}
-	exists, isMasked := current.Modified != 0, false
-	if !w.Delete && !c.resolved.CanReveal {
-		isMasked, err = c.hasSecrets(current.Value)
-	}
-	p = WritePreview{Modified: current.Modified, Size: len(w.Bytes)}
-	switch {
-	case protected, !exists && hosted.contains(w.Key):
-		p.Effect, p.Reason = EffectRefused, managedKeyReason
-	case isMasked: // This precedes the comparison, which would confirm a guess of the value.
-		p.Effect, p.Reason = EffectRefused, "The current value contains Secret data that you may not see, so you cannot overwrite it."
-	case w.Delete && exists:
-		p.Effect = EffectDelete
-	case w.Delete, exists && current.Value == w.Bytes:
-		p.Effect = EffectUnchanged
-	case exists:
-		p.Effect = EffectUpdate
-	default:
-		p.Effect = EffectCreate
-	}
-	return p, err
-}
-
 func (c *call) servePreviewWrites() error {
-	var previews []WritePreview
-	if err := c.previewWrites(func(w Write, preview WritePreview) error {
-		c.audit("get", w.Key)
-		previews = append(previews, preview)
-		return nil
-	}); err != nil {
+	planned, err := c.planWrites(withoutValues)
+	if err != nil {
 		return err
+	}
+
+	previews := make([]WritePreview, len(planned))
+	for i, p := range planned {
+		c.audit("get", p.Key)
+		previews[i] = p.preview
 	}
 	sendJSON(c.w, http.StatusOK, previews)
 	return nil
 }
 
-// serveApplyWrites commits a batch in one transaction, unless one of its keys has changed since the preview.
+// serveApplyWrites commits a batch in one transaction, unless one of its keys has changed since the preview. With the parameter
+// skipChanged, it leaves such keys and writes the others, as the revert command does.
 func (c *call) serveApplyWrites() error {
-	var batch []keyspace.Write
-	var effects []string
-	size := 0
-	if err := c.previewWrites(func(w Write, preview WritePreview) error {
-		if preview.Effect == EffectRefused {
-			return Errorf(CodeRejected, "%q: %s", w.Key, preview.Reason)
-		}
-		if preview.Modified != w.Modified {
-			return &keyspace.Conflict{Key: w.Key}
-		}
-		if size += len(w.Bytes); size > maxBatchBytes {
-			return keyspace.ErrTooLarge
-		}
-		batch, effects = append(batch, keyspace.Write{Key: w.Key, Value: w.Bytes, Modified: w.Modified, Delete: w.Delete}), append(effects, preview.Effect)
-		return nil
-	}); err != nil {
-		return nameConflictingKey(err)
+	skipChanged := c.params().query.Has("skipChanged")
+	planned, err := c.planWrites(withValues)
+	if err != nil {
+		return err
 	}
-	for i, w := range batch {
-		c.audit(effects[i], w.Key)
+
+	var result AppliedWrites
+	var accepted []plannedWrite
+	for _, p := range planned {
+		hasChanged, hasExpired := p.preview.Modified != p.Modified, p.preview.Effect == EffectExpired
+		switch {
+		case p.preview.Effect == EffectRefused:
+			return Errorf(CodeRejected, "%q: %s", p.Key, p.preview.Reason)
+		case skipChanged && (hasChanged || hasExpired):
+			result.Skipped = append(result.Skipped, encodeBase64(p.Key))
+		case hasChanged:
+			return nameConflictingKey(&keyspace.Conflict{Key: p.Key})
+		case hasExpired:
+			return Errorf(CodeRejected, "The lease of %q has ended.", p.Key)
+		default:
+			accepted = append(accepted, p)
+		}
 	}
-	revision, err := c.Commit(c.r.Context(), batch)
-	if err != nil && classifyError(err).Code == CodeDenied {
+
+	batch := make([]keyspace.Write, len(accepted))
+	for i, p := range accepted {
+		c.audit(string(p.preview.Effect), p.Key)
+		batch[i] = p.write
+	}
+	if skipChanged {
+		err = c.commitUnchanged(batch, &result)
+	} else {
+		result.Revision, err = c.Commit(c.r.Context(), batch)
+	}
+
+	switch {
+	case err == nil:
+		sendJSON(c.w, http.StatusOK, result)
+	case classifyError(err).Code == CodeDenied:
 		return Errorf(CodeDenied, "This etcd user has no permission to write all of these keys. Grant its role readwrite on the folder, or use another user.")
 	}
-	return c.sendWriteResult(revision, nameConflictingKey(err))
+	return nameConflictingKey(err)
+}
+
+// commitUnchanged writes the keys that have not changed, and adds the others to result.
+func (c *call) commitUnchanged(batch []keyspace.Write, result *AppliedWrites) error {
+	var outcome RevertOutcome
+	err := outcome.commit(c.r.Context(), c.Client, batch)
+	if err != nil && len(outcome.Written) > 0 {
+		return Errorf(CodeUnavailable, "Only a part of a transaction was written: %v.", err)
+	}
+
+	result.Revision = outcome.Last
+	for _, key := range outcome.Conflicts {
+		result.Skipped = append(result.Skipped, encodeBase64(key))
+	}
+	return err
 }
 
 // nameConflictingKey converts a *keyspace.Conflict to an *Error with the name of the key. It returns other errors unchanged.
@@ -259,7 +250,10 @@ func (c *call) serveDiffWrite() error {
 	}
 	w := writes[0]
 	visibility, err := c.parseVisibility(w.Key)
-	if err = cmp.Or(err, c.loadSource(&w)); err != nil {
+	if err != nil {
+		return err
+	}
+	if _, err = c.loadSource(&w); err != nil {
 		return err
 	}
 	c.audit("get", w.Key)

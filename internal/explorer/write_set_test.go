@@ -46,7 +46,7 @@ func TestWriteSet(t *testing.T) {
 		status, text := b.postWrites("etcd/writes/preview", writes...)
 		var effects []string
 		for i, p := range mustDecode[[]WritePreview](b, status, text) {
-			effects, writes[i].Modified = append(effects, p.Effect), p.Modified
+			effects, writes[i].Modified = append(effects, string(p.Effect)), p.Modified
 		}
 		if got := strings.Join(effects, " "); got != want+" unchanged unchanged refused" {
 			t.Fatalf("the effects are %s", got)

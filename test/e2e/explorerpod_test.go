@@ -34,7 +34,7 @@ func TestExplorerPod(t *testing.T) {
 	for role, account := range map[string]string{"demo-explorer": pod.account, "demo-keys": "default"} {
 		kubectl(t, "-n", c.namespace.name, "create", "rolebinding", role+"-pod", "--role="+role, "--serviceaccount="+ns.name+":"+account)
 	}
-	pod.waitForResponse(t, token, targetPath, http.StatusOK, `"leader":true`)
+	pod.waitForResponse(t, token, targetPath+"/health", http.StatusOK, `"leader":"`)
 	pod.waitForResponse(t, token, targetPath+"/level", http.StatusOK, `"revision"`)
 
 	b := chromium.Launch(t, "https://"+pod.address+"/?")

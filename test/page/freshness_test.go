@@ -163,7 +163,7 @@ func TestDownloadMatchesTab(t *testing.T) {
 	f.put("plain", `{"a":1}`)
 	f.put("widget", "k8s\x00\n\x18\n\x0eexample.org/v1\x12\x06Widget\x12\x09\n\x05hello\x10\x07")
 	for key, want := range map[string]string{
-		"pod": `"pod.yaml" apiVersion: v1`, "pod&tab=hex": "\"pod.value\" k8s\x00", "custom": `"custom.yaml" apiVersion: a/v1`,
+		"pod": `"pod.yaml" apiVersion: v1`, "pod&tab=hex": "\"pod.value\" k8s\x00", "custom": `"custom.value" {"apiVersion":"a/v1"`,
 		"plain": `"plain.value" {"a":1}`, "widget": `"widget.txt" 1: "hello"`,
 	} {
 		b.Navigate("demo?key=" + key)

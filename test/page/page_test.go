@@ -3,6 +3,7 @@
 package page
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 	"testing"
@@ -29,7 +30,7 @@ func TestExplorerCluster(t *testing.T) {
 	}{
 		{"targets", testTargetList}, {"jump", testJumpToPrefix}, {"many siblings", testManySiblings}, {"search", testSearch}, {"names", testKeyEscaping},
 		{"live", testLiveUpdates}, {"history", testHistory}, {"edit", testEdit}, {"edit an empty value", testEditEmptyValue},
-		{"conflict", testConflict}, {"create, copy, rename, delete", testCreateCopyRenameDelete},
+		{"conflict", testConflict}, {"burst", testBurstOfChanges}, {"create, copy, rename, delete", testCreateCopyRenameDelete},
 		{"deleted", testDeletedKey}, {"secret", testRevealSecret}, {"registry", testRegistryIsReadOnly}, {"compacted", testCompactedRevision},
 		{"leases", testLeases}, {"formats", testValueFormats}, {"one folder", testRestrictedUser}, {"policy", testContentSecurityPolicy},
 		{"theme", testTheme}, {"failover", testFailover}, {"server stopped", testServerStopped},
@@ -51,7 +52,7 @@ func TestExplorerCluster(t *testing.T) {
 }
 
 func testTargetList(_ *fixture, b *browser) {
-	b.WaitForText("Clusters", "3 of 3 members answer", "1 of 1 members answer", "leader")
+	b.WaitForText("Clusters", "3 of 3 members healthy", "1 of 1 member healthy", "leader")
 	b.checkScreen("targets")
 }
 
@@ -212,8 +213,6 @@ func testEditEmptyValue(f *fixture, b *browser) {
 	}
 	b.Navigate("demo?key=shop/empty&tab=history&revision=" + emptyRevision)
 	b.Click("Bring " + emptyRevision + " back…")
-	b.WaitUntil("the text has the focus", `document.activeElement.matches('.cm-content')`)
-	b.Click("Review")
 	b.Click("Save")
 	b.WaitForText("The value is empty.")
 }
@@ -227,7 +226,6 @@ func testConflict(f *fixture, b *browser) {
 	f.put("shop/settings", strings.Replace(settingsJSON, `"burst": 20`, `"burst": 50`, 1))
 	b.WaitForText("The key has changed since you started editing.")
 	b.Click("Review")
-	b.Click("Save")
 	b.WaitForText("Somebody changed this key", "What you read", "What is there now", "What you want")
 	b.checkScreen("conflict")
 	b.Click("Keep both")
@@ -235,6 +233,42 @@ func testConflict(f *fixture, b *browser) {
 	b.WaitForText("Saved as revision")
 	if got := f.getValue("shop/settings"); !strings.Contains(got, `"burst": 50`) || !strings.Contains(got, `"name": "shop"`) {
 		b.Errorf("saved: %s", got)
+	}
+
+	f.put("shop/gone", "1")
+	b.Navigate("demo?key=shop/gone&tab=edit")
+	b.WaitUntil("the text has the focus", `document.activeElement.matches('.cm-content') && document.activeElement.innerText === '1'`)
+	b.Press("2")
+	f.deleteKey("shop/gone")
+	b.WaitForText("The key was deleted since you started editing.")
+	b.Click("Review")
+	b.WaitForText("Create it again with my text")
+	b.Click("Discard my text")
+}
+
+// testBurstOfChanges verifies that the list of changes does not render again for each change.
+func testBurstOfChanges(f *fixture, b *browser) {
+	const keys = 40
+	b.Navigate("demo?folder=burst/")
+	b.WaitForText("Live", "below burst/")
+	chromium.Evaluate[int](b.Tab,
+		`new MutationObserver(() => window.renders++).observe(document.querySelector('.changes ol'), {childList: true}), window.renders = 0`)
+
+	var puts []clientv3.Op
+	for i := range keys {
+		puts = append(puts, clientv3.OpPut(fmt.Sprint("burst/", i), "1"))
+	}
+	if _, err := f.Txn(f.Context()).Then(puts...).Commit(); err != nil {
+		b.Fatal(err)
+	}
+
+	b.WaitUntil("all changes are listed", fmt.Sprint(`document.querySelectorAll('.changes li').length === `, keys))
+	b.WaitUntil("they have a time", `/^\d\d:\d\d:\d\d$/.test(document.querySelector('.changes time').innerText)`)
+	if renders := chromium.Evaluate[int](b.Tab, `window.renders`); renders > keys/4 {
+		b.Errorf("the list rendered %d times for %d changes", renders, keys)
+	}
+	if _, err := f.Delete(f.Context(), "burst/", clientv3.WithPrefix()); err != nil {
+		b.Fatal(err)
 	}
 }
 
@@ -253,7 +287,6 @@ func testCreateCopyRenameDelete(f *fixture, b *browser) {
 	b.Navigate("demo?screen=new&folder=shop/")
 	b.WaitUntil("the name has the focus", `document.activeElement.matches('.new input')`)
 	b.Press("new", kb.Enter)
-	b.Click("Create")
 	b.WaitForText("shop/new already exists")
 	b.Click("Show that key")
 	b.Click("Duplicate…")
@@ -274,7 +307,6 @@ func testCreateCopyRenameDelete(f *fixture, b *browser) {
 	b.Click("third")
 	b.WaitForText("This is the value as of revision")
 	b.Click("Bring it back…")
-	b.Click("Review")
 	b.Click("Create")
 	b.WaitUntil("the key is restored", `document.querySelector('.cm-content')?.innerText === '1' && location.hash.endsWith('key=shop/third')`)
 	for key, want := range map[string]string{"shop/new": "1", "shop/second": "", "shop/third": "1"} {
@@ -307,7 +339,6 @@ func testDeletedKey(f *fixture, b *browser) {
 	b.WaitForText("deleted since", "created", "Bring "+lastRevision+" back…")
 	b.Navigate("demo?key=shop/lost&tab=edit")
 	b.Click("Bring it back…")
-	b.Click("Review")
 	b.Click("Create")
 	b.WaitUntil("the key is restored", `document.querySelector('.cm-content')?.innerText === 'last' && location.hash.endsWith('key=shop/lost')`)
 	b.WaitUntil("nothing says that it was deleted", `!document.querySelector('.note')`)
@@ -339,11 +370,11 @@ func testRegistryIsReadOnly(_ *fixture, b *browser) {
 	b.WaitForText("kubectl edit configmap web -n default")
 	b.WaitUntil("it cannot be edited", `![...document.querySelectorAll('.tabs a')].some(e => e.innerText.startsWith('Edit'))`)
 	b.checkScreen("refused")
-	b.Click("Delete…")
-	b.Click("Delete")
-	b.WaitForText("Use kubectl delete")
+	b.WaitUntil("it cannot be renamed or deleted", `!/Rename…|Delete…/.test(document.body.innerText)`)
+	b.Click("Duplicate…")
+	b.WaitUntil("the copy is outside of /registry", `document.activeElement.value === 'copy/registry/configmaps/default/web'`)
 	b.Press(kb.Escape)
-	b.WaitUntil("the focus is where it was", `!document.querySelector('dialog') && document.activeElement.innerText === 'Delete…'`)
+	b.WaitUntil("the focus is where it was", `!document.querySelector('dialog') && document.activeElement.innerText === 'Duplicate…'`)
 }
 
 func testCompactedRevision(f *fixture, b *browser) {

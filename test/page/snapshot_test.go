@@ -5,7 +5,6 @@ package page
 import (
 	"bytes"
 	"cmp"
-	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -17,7 +16,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
-	"github.com/quorate/quorate/test/chromium"
 	"github.com/quorate/quorate/test/realetcd"
 )
 
@@ -85,7 +83,7 @@ func TestOpenSnapshot(t *testing.T) {
 	}
 }
 
-// TestRecoverKeys verifies that exactly the chosen keys come back, and none if one has changed since the preview.
+// TestRecoverKeys verifies that exactly the chosen keys come back, except for one that has changed since the preview.
 func TestRecoverKeys(t *testing.T) {
 	f := &fixture{TB: t, Client: newEtcdClient(t, realetcd.StartCluster(t, "demo-0"))}
 	f.populateDemo()
@@ -116,20 +114,18 @@ func TestRecoverKeys(t *testing.T) {
 	f.put("shop/banner", "Sale")
 
 	b := browsePlugin(t, "--snapshot", path, "--endpoints", f.Endpoints()[0])
-	check := func(selector string) {
-		t.Helper()
-		b.WaitUntil(selector+" has the focus", fmt.Sprintf(`!document.querySelector(%s).focus()`, chromium.Quote(selector)))
-		b.Press(" ")
-	}
+	check := b.toggleCheckbox
 	b.Click("shop/")
 	b.WaitUntil("the folder is shown", `document.querySelector('h1').innerText === 'shop/'`)
 	b.Click("Compare with the cluster")
 	b.WaitForText("3,002 unchanged", "4 keys deleted", "2 keys changed", "1 key created")
+	b.WaitUntil("the snapshot counts as the cluster's own", `!/another cluster/.test(document.body.innerText)`)
 	b.Click("shop/database")
 	b.WaitForText("are masked", "pin")
 	b.WaitUntil("the Secret is masked", `!/horse|aG9yc2U/.test(document.body.innerText)`)
 	b.Click("shop/database")
 	check(".delete label input")
+	check(`[aria-label="shop/session"]`)
 	check(`[aria-label="shop/settings"]`)
 	b.Click("shop/settings")
 	b.WaitForText("4 keys selected", ":9090", ":8080")
@@ -139,26 +135,28 @@ func TestRecoverKeys(t *testing.T) {
 	b.WaitForText("1 key to overwrite", "3 keys to create")
 	f.put("shop/settings", "unseen")
 	b.Click("Bring back 4 keys")
-	b.WaitForText(`"shop/settings" has changed since the preview`, "Nothing was changed")
-	expect(map[string]string{"shop/settings": "unseen", "shop/logo": ""})
-	b.Click("Preview again")
-	b.WaitForText("1 key changed since the comparison")
-	b.Click("Bring back 4 keys")
+	b.WaitForText("3 keys written. Left 1 key that changed", "shop/settings")
+	expect(map[string]string{"shop/settings": "unseen", "shop/logo": logo})
+	b.Click("Close")
+	b.WaitForText("3,005 unchanged")
+	check(`[aria-label="shop/settings"]`)
+	b.Click("Preview…")
+	b.Click("Bring back 1 key")
 	b.WaitForText("3,006 unchanged")
 	expect(map[string]string{
 		"shop/settings": settingsJSON, "shop/logo": logo, "shop/database": secret, "shop/odd \xff\x01\u202ename": "a key is any bytes",
 		"shop/leader": "shop-new", "shop/banner": "Sale", "shop/session": "",
 	})
 
-	// Many keys take several transactions. A key of Kubernetes is skipped, and one with a lease gets a warning.
+	// Many keys take several transactions. A key of Kubernetes is skipped, and one with a lease keeps it.
 	deletePrefixes("shop/orders/001", "shop/orders/002")
 	b.Click("Compare")
 	b.WaitForText("202 keys deleted", "2,806 unchanged")
 	check(".delete label input")
-	b.Click("Show more")
-	check(`[aria-label="shop/session"]`)
 	b.Click("Preview…")
-	b.WaitForText("Not atomic", "1 key not allowed", "never expires")
+	b.WaitForText("Not atomic", "1 key not allowed")
+	b.Click("Show more")
+	b.WaitForText("with lease")
 	b.checkScreen("recover")
 	b.Click("Bring back 201 keys")
 	b.WaitForText("3,007 unchanged")

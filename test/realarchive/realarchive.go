@@ -144,6 +144,7 @@ func (a *Archive) StartQueries(ctx context.Context) (*query.Client, error) {
 	client, err := query.Connect(ctx, func(context.Context) (net.Conn, error) { return net.Dial("tcp", listener.Addr().String()) }, token)
 	if err == nil {
 		client.Archive = query.Archive{Namespace: a.namespace, Cluster: "demo", Timelines: append([]etcd.ClusterID{a.Timeline.ID}, a.Superseded...)}
+		client.Archive.Fork = query.Fork{Ancestors: a.Timeline.Ancestors, Revision: a.Timeline.ForkRevision}
 	}
 	return client, err
 }

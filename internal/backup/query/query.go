@@ -60,10 +60,18 @@ type Archive struct {
 	Cluster   string `json:"cluster"`
 	// Timelines has the current timeline, and then those that it supersedes. The segments of others are ignored.
 	Timelines []etcd.ClusterID `json:"timelines"`
+	// Fork is the beginning of the current timeline. It is zero if that began empty.
+	Fork Fork `json:"fork,omitzero"`
 	// CatchUp is how long a query waits for writes that the archiver has not stored yet.
 	CatchUp time.Duration `json:"catchUp,omitempty"`
 	// KeepHistory is the number of earlier revisions that stay readable in a snapshot.
 	KeepHistory int64 `json:"keepHistory,omitempty"`
+}
+
+// Fork names the data with which a timeline began; see timeline.Record.
+type Fork struct {
+	Ancestors []etcd.ClusterID `json:"ancestors,omitempty"`
+	Revision  int64            `json:"revision,omitempty"`
 }
 
 // Response has either an answer, or a reason and a message.
@@ -98,7 +106,7 @@ type Activity struct {
 type Bin struct {
 	Puts    int64 `json:"puts"`
 	Deletes int64 `json:"deletes"`
-	// After and Last enclose the largest burst of deletions, or else the first segment. They are 0 without a segment.
+	// After and Last enclose the segment with the most deletions, or else the first one. They are 0 without a segment.
 	After int64 `json:"after,omitempty"`
 	Last  int64 `json:"last,omitempty"`
 }

@@ -15,12 +15,14 @@ import (
 	"github.com/quorate/quorate/internal/backup/query"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/explorer/snapshot"
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // maxStates limits the copies of the database on the user's disk. A revert needs two.
 const maxStates = 3
 
-// StartFunc returns a client for the archive, and starts a Job if necessary. Its owner deletes that Job.
+// StartFunc returns a client for the archive of the cluster's current timeline, and starts a Job if necessary. Its owner deletes
+// that Job.
 type StartFunc func(context.Context) (*query.Client, error)
 
 // Archive implements explorer.Archive. It is safe for concurrent use.
@@ -35,6 +37,8 @@ type Archive struct {
 	client *query.Client
 
 	statesMu sync.Mutex
+	// timeline is the one that the cluster serves, or 0 before the first call of Follow. All states were merged for it.
+	timeline etcd.ClusterID
 	states   []*State
 }
 
@@ -55,28 +59,68 @@ func (a *Archive) Close() {
 	a.jobMu.Unlock()
 	_ = a.merging.Acquire(context.Background(), 1) // A download must remove its file before the process ends.
 	defer a.merging.Release(1)
+	a.statesMu.Lock()
+	defer a.statesMu.Unlock()
 	a.dropStates(0)
 }
 
-// Connect returns the client of the Job. It replaces a Job that has ended. The start continues for other callers if ctx is canceled.
+// Follow tells the Archive which timeline the cluster serves. A change drops the merged states, because a new cluster of the same
+// name has the same revisions.
+func (a *Archive) Follow(timeline etcd.ClusterID) {
+	a.statesMu.Lock()
+	defer a.statesMu.Unlock()
+
+	if a.timeline != 0 && a.timeline != timeline {
+		a.dropStates(0)
+	}
+	a.timeline = timeline
+}
+
+// checkTimeline fails if the client reads the archive of another timeline than the cluster serves. The caller holds statesMu.
+func (a *Archive) checkTimeline(client *query.Client) error {
+	if recorded := client.Archive.Timelines[0]; a.timeline != 0 && recorded != a.timeline {
+		return fmt.Errorf("etcd serves the timeline %s, but the status of the EtcdCluster has %s. If a restore is running, wait for its end", a.timeline, recorded)
+	}
+	return nil
+}
+
+// Connect returns the client of the Job. It replaces the client of a Job that has ended, and that of an earlier timeline. The start
+// continues for other callers if ctx is canceled.
 func (a *Archive) Connect(ctx context.Context) (*query.Client, error) {
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
-	started := a.starts.DoChan("", func() (_ any, err error) {
-		a.jobMu.Lock()
-		defer a.jobMu.Unlock()
-		if err = a.lifetime.Err(); err == nil && (a.client == nil || !a.client.IsConnected()) {
-			a.client, err = a.start(a.lifetime)
-		}
-		return a.client, err
-	})
+	started := a.starts.DoChan("", func() (any, error) { return a.renewClient() })
 	select {
 	case result := <-started:
 		return result.Val.(*query.Client), result.Err
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
+}
+
+func (a *Archive) renewClient() (*query.Client, error) {
+	a.jobMu.Lock()
+	defer a.jobMu.Unlock()
+	if err := a.lifetime.Err(); err != nil {
+		return nil, err
+	}
+
+	checkTimeline := func() error {
+		a.statesMu.Lock()
+		defer a.statesMu.Unlock()
+		return a.checkTimeline(a.client)
+	}
+	if a.client != nil && a.client.IsConnected() && checkTimeline() == nil {
+		return a.client, nil
+	}
+
+	client, err := a.start(a.lifetime) // The earlier client stays open, because the new one may share its Job.
+	if err != nil {
+		return nil, err
+	}
+	a.client = client
+	return client, checkTimeline()
 }
 
 // Find returns the keys at a revision if a merged state has them, and otherwise nil. The caller must not close the client.
@@ -142,16 +186,20 @@ func (a *Archive) merge(ctx context.Context, revision int64, steps chan<- string
 		state.Close()
 		return nil, fmt.Errorf("the Job has sent no complete snapshot of revision %d. Check that --image is of this release", revision)
 	}
-	a.dropStates(maxStates - 1)
+
 	a.statesMu.Lock()
 	defer a.statesMu.Unlock()
+	if err := a.checkTimeline(client); err != nil { // The timeline can change during a merge.
+		state.Close()
+		return nil, err
+	}
+	a.dropStates(maxStates - 1)
 	a.states = append(a.states, state)
 	return state.At(revision), nil
 }
 
+// dropStates closes the oldest states. The caller holds statesMu.
 func (a *Archive) dropStates(keep int) {
-	a.statesMu.Lock()
-	defer a.statesMu.Unlock()
 	for ; len(a.states) > keep; a.states = a.states[1:] {
 		a.states[0].Close()
 	}

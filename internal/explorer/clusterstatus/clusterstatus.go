@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/units"
@@ -46,8 +47,10 @@ type Operation struct {
 	Advice  []v1alpha1.Advice `json:"advice,omitempty"`
 	Stalled bool              `json:"stalled,omitempty"`
 	// NoQuorum is true if the operator knows that the cluster serves no clients.
-	NoQuorum bool      `json:"noQuorum,omitempty"`
-	Progress *Progress `json:"progress,omitempty"`
+	NoQuorum bool `json:"noQuorum,omitempty"`
+	// QuorumLost is true if that is an outage, and no step of a planned change. Advice is then never empty.
+	QuorumLost bool      `json:"quorumLost,omitempty"`
+	Progress   *Progress `json:"progress,omitempty"`
 }
 
 // Kind is the name of an operation, for people.
@@ -123,17 +126,24 @@ func (s *Status) readConditions(ctx context.Context, reader client.Reader, clust
 func findOperation(s *v1alpha1.EtcdClusterStatus) *Operation {
 	ready, stalled := findCondition(s.Conditions, v1alpha1.ConditionReady), findCondition(s.Conditions, v1alpha1.ConditionStalled)
 	o := &Operation{Kind: findKind(s, reason.Reason(ready.Reason)), NoQuorum: meta.IsStatusConditionFalse(s.Conditions, v1alpha1.ConditionQuorumAvailable)}
+	o.QuorumLost = o.NoQuorum && o.Kind == "" && findCondition(s.Conditions, v1alpha1.ConditionQuorumAvailable).Reason == string(reason.QuorumLost)
+
 	switch {
 	case stalled.Status == metav1.ConditionTrue:
 		d := diagnosis.ForDisplay(s.Conditions, s.Diagnoses, stalled.Type)
 		o.Reason, o.Message, o.Advice, o.Stalled = stalled.Reason, d.Cause, d.Advice, true
 	case o.Kind != "" && ready.Reason == string(reason.Steady): // The operator writes the record before the conditions.
 		o.Reason, o.Message = ready.Reason, "Quorate is about to take the next step."
-	case o.Kind != "" || meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionProgressing):
+	case o.Kind != "" || o.QuorumLost || meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionProgressing):
 		d := diagnosis.ForDisplay(s.Conditions, s.Diagnoses, ready.Type)
 		o.Reason, o.Message, o.Advice, o.Progress = ready.Reason, d.Cause, d.Advice, describeProgress(s.Progress)
 	default:
 		return nil
+	}
+
+	if o.QuorumLost && len(o.Advice) == 0 { // The operator has no advice for a member that may still answer.
+		a := advice.BringMembersBack
+		o.Advice = []v1alpha1.Advice{{Name: a.Name, Text: a.Text, Link: a.Link}}
 	}
 	return o
 }

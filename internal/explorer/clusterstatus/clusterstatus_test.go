@@ -89,6 +89,20 @@ func TestRestoreIsNotSteady(t *testing.T) {
 	}
 }
 
+// TestLostQuorumHasAdvice covers members that are frozen: the operator waits for them, and gives no advice.
+func TestLostQuorumHasAdvice(t *testing.T) {
+	for cause, isOutage := range map[reason.Reason]bool{reason.QuorumLost: true, reason.Waking: false, reason.Forming: false} {
+		o := findOperation(&v1alpha1.EtcdClusterStatus{Conditions: []metav1.Condition{
+			{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: string(cause)},
+			{Type: v1alpha1.ConditionQuorumAvailable, Status: metav1.ConditionFalse, Reason: string(cause)},
+			{Type: v1alpha1.ConditionProgressing, Status: metav1.ConditionTrue, Reason: string(cause)},
+		}})
+		if o.QuorumLost != isOutage || (len(o.Advice) > 0) != isOutage {
+			t.Errorf("%s: got %+v", cause, o)
+		}
+	}
+}
+
 // TestAdviceAppearsOnce verifies that the conditions have only the advice that the operation lacks, and that a backup has its own.
 func TestAdviceAppearsOnce(t *testing.T) {
 	c := plugintest.NewCluster("")

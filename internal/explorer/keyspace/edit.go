@@ -38,9 +38,20 @@ func (c *Client) Create(ctx context.Context, key, value string, lease int64) (re
 	return c.commitIfUnchanged(ctx, []KeyValue{{Key: key}}, clientv3.OpPut(key, value, clientv3.WithLease(clientv3.LeaseID(lease))))
 }
 
-// Put updates a key and keeps its lease. It returns a *Conflict if the key has changed since original was read.
-func (c *Client) Put(ctx context.Context, original KeyValue, value string) (revision int64, err error) {
-	return c.commitIfUnchanged(ctx, []KeyValue{original}, clientv3.OpPut(original.Key, value, clientv3.WithIgnoreLease()))
+// Overwrite is like Create, but replaces an existing key. It is for a user that may only write, because etcd requires the
+// permission to read a key for any condition on it.
+func (c *Client) Overwrite(ctx context.Context, key, value string, lease int64) (revision int64, err error) {
+	return c.commitIfUnchanged(ctx, nil, clientv3.OpPut(key, value, clientv3.WithLease(clientv3.LeaseID(lease))))
+}
+
+// Put updates a key and attaches it to lease, or to none if that is 0. It returns a *Conflict if the key has changed since
+// original was read.
+func (c *Client) Put(ctx context.Context, original KeyValue, value string, lease int64) (revision int64, err error) {
+	option := clientv3.WithLease(clientv3.LeaseID(lease))
+	if lease == original.Lease {
+		option = clientv3.WithIgnoreLease() // Naming a lease needs the permission to write all its keys.
+	}
+	return c.commitIfUnchanged(ctx, []KeyValue{original}, clientv3.OpPut(original.Key, value, option))
 }
 
 // Delete removes a key. It returns a *Conflict if the key has changed since original was read.
@@ -58,22 +69,14 @@ func (c *Client) Rename(ctx context.Context, original KeyValue, name string) (re
 // commitIfUnchanged commits operations if all expected keys still have their mod revisions. It returns the revision of
 // the write.
 func (c *Client) commitIfUnchanged(ctx context.Context, expected []KeyValue, operations ...clientv3.Op) (revision int64, err error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
 	var conditions []clientv3.Cmp
 	var gets []clientv3.Op
 	for _, v := range expected {
 		conditions = append(conditions, clientv3.Compare(clientv3.ModRevision(v.Key), "=", v.Modified))
 		gets = append(gets, clientv3.OpGet(v.Key))
 	}
-	resp, err := c.clusterClient.Txn(ctx).If(conditions...).Then(operations...).Else(gets...).Commit()
+	resp, err := c.commitTxn(ctx, conditions, operations, gets)
 	switch {
-	case isTooLarge(err):
-		return 0, ErrTooLarge
-	case errors.Is(err, rpctypes.ErrLeaseNotFound):
-		return 0, ErrNoLease
-	case err != nil && (isUnavailable(err) || ctx.Err() != nil):
-		return 0, fmt.Errorf("%w (%w)", ErrOutcomeUnknown, err)
 	case err != nil:
 		return 0, err
 	case resp.Succeeded:
@@ -90,6 +93,23 @@ func (c *Client) commitIfUnchanged(ctx context.Context, expected []KeyValue, ope
 		}
 	}
 	return 0, errors.New("etcd rejected the change, but reports that the keys are unchanged")
+}
+
+// commitTxn sends a transaction that writes, and converts its errors.
+func (c *Client) commitTxn(ctx context.Context, conditions []clientv3.Cmp, then, otherwise []clientv3.Op) (*clientv3.TxnResponse, error) {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+
+	resp, err := c.clusterClient.Txn(ctx).If(conditions...).Then(then...).Else(otherwise...).Commit()
+	switch {
+	case isTooLarge(err):
+		return nil, ErrTooLarge
+	case errors.Is(err, rpctypes.ErrLeaseNotFound):
+		return nil, ErrNoLease
+	case err != nil && (isUnavailable(err) || ctx.Err() != nil):
+		return nil, fmt.Errorf("%w (%w)", ErrOutcomeUnknown, err)
+	}
+	return resp, err
 }
 
 // isTooLarge reports whether err comes from the member's request size limit, or from the slightly higher limit of the

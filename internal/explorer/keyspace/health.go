@@ -50,13 +50,19 @@ func (c *Client) Health(ctx context.Context) (health.Cluster, error) {
 	return health.Assess(reports), nil
 }
 
-const connectionClosed = "the connection was closed before etcd answered"
+const (
+	connectionClosed = "the connection was closed before etcd answered"
+	connectionSilent = "the connection was opened, but etcd did not answer in time"
+)
 
 // transportNoise removes gRPC's wrapping from the cause of a connection error.
 var transportNoise = strings.NewReplacer(
 	"rpc error: code = Unavailable desc = ", "", "last connection error: ", "", "connection error: desc = ", "", "transport: ", "",
 	// A port-forward to a stopped member opens, and then closes. That is no problem of authentication.
 	"authentication handshake failed: io: read/write on closed pipe", connectionClosed, "authentication handshake failed: EOF", connectionClosed,
+	// The kernel accepts connections for a frozen member.
+	"authentication handshake failed: context deadline exceeded", connectionSilent,
+	"authentication handshake failed", "the TLS handshake failed",
 	"Error while dialing: ", "", `\"`, `"`, `"`, "")
 
 // DescribeConnectionError returns the cause of err for display.

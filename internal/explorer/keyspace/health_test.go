@@ -3,6 +3,7 @@ package keyspace
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"net"
 	"sync/atomic"
 	"testing"
@@ -75,6 +76,27 @@ func checkHealth(t *testing.T, c *Client) {
 	must(t, err)
 	if m := h.Members[0]; m.Quota != 2<<30 || m.Commit.Count == 0 || len(h.Alarms) != 1 || h.Alarms[0].Name != "NOSPACE" || h.Alarms[0].Member != "a" {
 		t.Errorf("got %+v", h)
+	}
+}
+
+func TestFrozenMemberIsNoAuthenticationError(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("waits for request timeouts")
+	}
+	silent, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	defer func() { _ = silent.Close() }()
+
+	c, err := Open(t.Context(), Target{Endpoints: []string{"https://" + silent.Addr().String()}, TLS: &tls.Config{MinVersion: tls.VersionTLS13}})
+	must(t, err)
+	defer c.Close()
+
+	if _, err = c.Health(t.Context()); errors.Is(err, context.DeadlineExceeded) { // The first request can end before the handshake does.
+		_, err = c.Health(t.Context())
+	}
+	if err == nil || DescribeConnectionError(err) != connectionSilent {
+		t.Errorf("got %v", err)
 	}
 }
 

@@ -50,14 +50,14 @@ func TestEdit(t *testing.T) {
 	requireSuccess(c.Create(ctx, "a", "1", int64(lease.ID)))
 	expectConflict("1")(c.Create(ctx, "a", "2", 0))
 	original := get("a")
-	requireSuccess(c.Put(ctx, original, "2"))
-	expectConflict("2")(c.Put(ctx, original, "3"))
+	requireSuccess(c.Put(ctx, original, "2", original.Lease))
+	expectConflict("2")(c.Put(ctx, original, "3", original.Lease))
 	expectConflict("2")(c.Delete(ctx, original))
 	requireSuccess(c.Create(ctx, "b", "other", 0))
 	expectConflict("other")(c.Rename(ctx, get("a"), "b"))
 	original = get("a")
 	requireSuccess(c.Rename(ctx, original, "c"))
-	expectConflict("")(c.Put(ctx, original, "3"))
+	expectConflict("")(c.Put(ctx, original, "3", original.Lease))
 	if _, err := c.Get(ctx, "a", 0); !errors.Is(err, ErrNoKey) {
 		t.Errorf("the former name: %v", err)
 	}

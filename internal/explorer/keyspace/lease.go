@@ -18,15 +18,19 @@ type Lease struct {
 // ErrNoLease is returned for a lease that has expired or was revoked.
 var ErrNoLease = errors.New("there is no such lease")
 
-// CreateWithTTL is like Create, but attaches the key to a new lease with a TTL of the given seconds.
-func (c *Client) CreateWithTTL(ctx context.Context, key, value string, seconds int64) (revision int64, err error) {
+// WithNewLease grants a lease with a TTL of the given seconds, and calls write with it. It revokes the lease if write
+// fails. For 0 seconds, it grants none.
+func (c *Client) WithNewLease(ctx context.Context, seconds int64, write func(lease int64) (revision int64, err error)) (revision int64, err error) {
+	if seconds == 0 {
+		return write(0)
+	}
 	grantCtx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	lease, err := c.clusterClient.Grant(grantCtx, seconds)
 	if err != nil {
 		return 0, err
 	}
-	revision, err = c.Create(ctx, key, value, int64(lease.ID))
+	revision, err = write(int64(lease.ID))
 	if err != nil && !errors.Is(err, ErrOutcomeUnknown) { // If the outcome is unknown, the key may exist and need the lease.
 		revokeCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
 		defer cancel()

@@ -39,8 +39,7 @@ const (
 // Scan reads all keys under a prefix at one revision, at a rate that does not delay writers. It calls visit with each
 // sorted batch, and stops at the first error of visit. It returns the revision, and ErrCompacted if etcd compacts that.
 func (c *Client) Scan(ctx context.Context, options ScanOptions, visit func(batch []KeyValue, revision int64) error) (revision int64, err error) {
-	s := scanner{view: view{Client: c, withValues: options.Values}, ScanOptions: options, visit: visit}
-	s.pace = pacer{limiter: rate.NewLimiter(scanKeysPerSecond, scanBurstKeys), fastest: requestTimeout}
+	s := c.newScanner(options, visit)
 	if !options.SkipUnreadable {
 		err = s.scanRange(ctx, prefixRange(options.Prefix))
 		return s.revision, err
@@ -63,6 +62,15 @@ type scanner struct {
 	visit  func(batch []KeyValue, revision int64) error
 	pace   pacer
 	cursor string
+	// unpacedKeys is the number of keys that may still be read before the pacing begins.
+	unpacedKeys int
+}
+
+func (c *Client) newScanner(options ScanOptions, visit func(batch []KeyValue, revision int64) error) *scanner {
+	return &scanner{
+		view: view{Client: c, withValues: options.Values}, ScanOptions: options, visit: visit,
+		pace: pacer{limiter: rate.NewLimiter(scanKeysPerSecond, scanBurstKeys), fastest: requestTimeout},
+	}
 }
 
 func (s *scanner) scanRange(ctx context.Context, keys keyRange) error {
@@ -88,7 +96,7 @@ func (s *scanner) scanRange(ctx context.Context, keys keyRange) error {
 		if from, s.cursor = cursor, cursor; err != nil || from == keys.end {
 			return err
 		}
-		if s.noRateLimit {
+		if s.unpacedKeys -= len(batch); s.noRateLimit || s.unpacedKeys > 0 {
 			continue
 		}
 		if err := s.pace.wait(ctx, max(len(batch), size/scanBytesPerKey), elapsed); err != nil {

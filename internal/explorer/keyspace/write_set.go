@@ -20,12 +20,20 @@ type Write struct {
 	Lease *int64
 }
 
-// Commit applies all writes in one transaction, or none. It returns a *Conflict if a key has changed, and ErrNoLease if
+// Conflicts is the error of a Commit whose keys have changed. It is never empty, and wraps its first element. It has no values,
+// because those of a batch can have any size.
+type Conflicts []*Conflict
+
+func (c Conflicts) Error() string { return c[0].Error() }
+
+func (c Conflicts) Unwrap() error { return c[0] }
+
+// Commit applies all writes in one transaction, or none. It returns Conflicts if keys have changed, and ErrNoLease if
 // a lease has ended.
 func (c *Client) Commit(ctx context.Context, writes []Write) (revision int64, err error) {
-	expected, operations := make([]KeyValue, len(writes)), make([]clientv3.Op, len(writes))
+	conditions, operations := make([]clientv3.Cmp, len(writes)), make([]clientv3.Op, len(writes))
 	for i, w := range writes {
-		expected[i] = KeyValue{Key: w.Key, Modified: w.Modified}
+		conditions[i] = clientv3.Compare(clientv3.ModRevision(w.Key), "=", w.Modified)
 		switch {
 		case w.Delete:
 			operations[i] = clientv3.OpDelete(w.Key)
@@ -37,11 +45,64 @@ func (c *Client) Commit(ctx context.Context, writes []Write) (revision int64, er
 			operations[i] = clientv3.OpPut(w.Key, w.Value, clientv3.WithIgnoreLease())
 		}
 	}
-	return c.commitIfUnchanged(ctx, expected, operations...)
+
+	// Reads for the case of a conflict would be a third of the transaction, which every member logs and decodes.
+	resp, err := c.commitTxn(ctx, conditions, operations, nil)
+	switch {
+	case err != nil:
+		return 0, err
+	case resp.Succeeded:
+		return resp.Header.Revision, nil
+	}
+	return 0, c.findConflicts(ctx, writes, resp.Header.GetRevision())
 }
 
-// GetEach calls visit with the current state of each key, in order. A missing key has the mod revision 0. The reads are
-// linearizable, and take one round trip unless the keys are too many for one request, or their values for one response.
+// findConflicts returns the error for a transaction whose conditions have failed at a revision.
+func (c *Client) findConflicts(ctx context.Context, writes []Write, revision int64) error {
+	keys, expected := make([]string, len(writes)), map[string]int64{}
+	for i, w := range writes {
+		keys[i], expected[w.Key] = w.Key, w.Modified
+	}
+
+	var conflicts Conflicts
+	err := c.At(revision).GetEach(ctx, keys, func(current KeyValue) error {
+		switch current.Modified {
+		case expected[current.Key]:
+		case 0:
+			conflicts = append(conflicts, &Conflict{Key: current.Key})
+		default:
+			current.Value = ""
+			conflicts = append(conflicts, &Conflict{Key: current.Key, Current: &current})
+		}
+		return nil
+	})
+
+	switch {
+	case errors.Is(err, ErrCompacted) && revision != 0:
+		return c.findConflicts(ctx, writes, 0)
+	case err != nil:
+		return err
+	case len(conflicts) == 0:
+		return errors.New("etcd rejected the change, but reports that the keys are unchanged")
+	}
+	return conflicts
+}
+
+// HasKeysBetween reports whether any key from first to last exists now, inclusive. For keys that are likely to be missing, it is much
+// cheaper than GetEach.
+func (c *Client) HasKeysBetween(ctx context.Context, first, last string) (found bool, err error) {
+	err = c.withFailover(ctx, func(ctx context.Context, m *member) error {
+		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+		defer cancel()
+		resp, err := m.Get(ctx, first, clientv3.WithRange(nextKey(last)), clientv3.WithCountOnly())
+		found = err == nil && resp.Count > 0
+		return err
+	})
+	return found, err
+}
+
+// GetEach calls visit with each key, in order, as it is now or at the revision of At. A missing key has the mod revision 0.
+// The reads are linearizable, and take one round trip unless the keys are too many for one request, or their values for one response.
 func (c *Client) GetEach(ctx context.Context, keys []string, visit func(KeyValue) error) error {
 	for count := len(keys); len(keys) > 0; count = min(count, len(keys)) {
 		resp, err := c.getInOneRequest(limitResponse(ctx, count), keys[:count])
@@ -69,7 +130,7 @@ func (c *Client) GetEach(ctx context.Context, keys []string, visit func(KeyValue
 func (c *Client) getInOneRequest(ctx context.Context, keys []string) (resp *clientv3.TxnResponse, err error) {
 	gets := make([]clientv3.Op, len(keys))
 	for i, key := range keys {
-		gets[i] = clientv3.OpGet(key)
+		gets[i] = clientv3.OpGet(key, clientv3.WithRev(c.pinnedRevision))
 	}
 	err = c.withFailover(ctx, func(ctx context.Context, m *member) error {
 		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
@@ -77,6 +138,9 @@ func (c *Client) getInOneRequest(ctx context.Context, keys []string) (resp *clie
 		resp, err = m.Txn(ctx).Then(gets...).Commit()
 		return err
 	})
+	if errors.Is(err, rpctypes.ErrCompacted) {
+		return nil, ErrCompacted
+	}
 	if err == nil && len(resp.Responses) != len(keys) {
 		return nil, errors.New("etcd did not return one response for each key")
 	}

@@ -14,7 +14,8 @@ import (
 )
 
 // Edit encodes the edited YAML in the format of the stored value, and preserves the stored managedFields. It fails if
-// the value is read-only, or if the YAML is invalid, contains masked data, or changes the object's identity.
+// the value is read-only, or if the YAML is invalid, contains masked data, or changes the object's identity. If the YAML
+// describes the stored object, Edit returns the stored bytes.
 func Edit(stored []byte, editedYAML string) ([]byte, error) {
 	v := Read(stored, Revealed)
 	switch {
@@ -29,9 +30,24 @@ func Edit(stored []byte, editedYAML string) ([]byte, error) {
 	if err := checkSameIdentity(v.YAML, editedYAML); err != nil {
 		return nil, err
 	}
+
+	encode := editProtobuf
 	if v.Format == JSON {
-		return editJSON(stored, editedYAML)
+		encode = editJSON
 	}
+	edited, err := encode(stored, editedYAML)
+	if err != nil {
+		return nil, err
+	}
+
+	// Encoding may spell the same object differently. A save must not change bytes that its diff does not show.
+	if unedited, err := encode(stored, v.YAML); err == nil && bytes.Equal(edited, unedited) {
+		return stored, nil
+	}
+	return edited, nil
+}
+
+func editProtobuf(stored []byte, editedYAML string) ([]byte, error) {
 	object, _, err := protobufSerializer.Decode(stored, nil, nil)
 	if err != nil {
 		return nil, err

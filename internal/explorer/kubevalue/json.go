@@ -7,15 +7,21 @@ import (
 	"fmt"
 	"reflect"
 	"strconv"
+	"unicode/utf8"
 
 	"k8s.io/apimachinery/pkg/runtime/serializer/cbor/direct"
 )
+
+var errLongNumber = errors.New("converting it to YAML and back would change it: a number in it is too long")
 
 func readJSON(stored []byte, visibility SecretVisibility) Value {
 	v := Value{Format: JSON}
 	err := v.render(stored, visibility)
 	if err == nil {
 		err = checkJSONRoundTrip(stored)
+	}
+	if errors.Is(err, errLongNumber) {
+		v.Incomplete = "The YAML rounds a long number. Look at the bytes for all its digits."
 	}
 	if err != nil {
 		v.ReadOnly = toSentence(err)
@@ -62,12 +68,12 @@ func checkJSONRoundTrip(stored []byte) error {
 		return err
 	}
 	if !reflect.DeepEqual(normalizeNumbers(before), normalizeNumbers(after)) {
-		return errors.New("converting it to YAML and back would change it: a number in it is too long")
+		return errLongNumber
 	}
 	if countTokens(reencoded) != countTokens(stored) {
 		return errors.New("it has a duplicate field, and an edit would lose one of the two")
 	}
-	if countReplacementChars(reencoded) > countReplacementChars(stored) {
+	if !utf8.Valid(stored) || countReplacementChars(reencoded) > countReplacementChars(stored) {
 		return errors.New("it contains bytes that are not valid UTF-8, and an edit would lose them")
 	}
 	return nil
@@ -82,6 +88,34 @@ func countTokens(jsonBytes []byte) (n int) {
 		}
 		n++
 	}
+}
+
+// hasDuplicateFields reports whether decoding has dropped a field of jsonBytes. It is much faster than countTokens.
+func hasDuplicateFields(jsonBytes []byte, decoded any) bool {
+	return countJSONElements(jsonBytes) != countDecodedElements(decoded)
+}
+
+// countDecodedElements counts like countJSONElements, for which an empty object or list has one element.
+func countDecodedElements(value any) (n int) {
+	switch value := value.(type) {
+	case map[string]any:
+		n = max(1, len(value))
+		for _, child := range value {
+			n += countDecodedElements(child)
+		}
+	case []any:
+		n = max(1, len(value))
+		for _, child := range value {
+			n += countDecodedElements(child)
+		}
+	}
+	return n
+}
+
+// isMaskable reports whether masking the decoded JSON finds all its Secrets. A duplicate field can replace a Secret's kind.
+func isMaskable(jsonBytes []byte) bool {
+	var decoded any
+	return json.Unmarshal(jsonBytes, &decoded) == nil && !hasDuplicateFields(jsonBytes, decoded)
 }
 
 // countReplacementChars counts U+FFFD, literal or escaped. Decoding substitutes this character for invalid UTF-8.

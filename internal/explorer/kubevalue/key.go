@@ -5,9 +5,12 @@ import (
 	"strings"
 )
 
+// RegistryPrefixes are the default storage prefixes of Kubernetes API servers. The last two are OpenShift's.
+var RegistryPrefixes = []string{"/registry/", "/kubernetes.io/", "/openshift.io/"}
+
 // CutRegistryPrefix returns key without the storage prefix of a Kubernetes API server, and reports whether it has one.
 func CutRegistryPrefix(key string) (rest string, found bool) {
-	for _, prefix := range []string{"/registry/", "/kubernetes.io/", "/openshift.io/"} { // The last two are OpenShift's.
+	for _, prefix := range RegistryPrefixes {
 		if rest, found = strings.CutPrefix(key, prefix); found {
 			break
 		}

@@ -16,28 +16,14 @@ import (
 func HasSecrets(stored []byte) bool {
 	format := detectFormat(stored)
 	if hasTooManyElements(stored, format) {
-		return format != JSON || mentionsSecret(stored)
+		return format != JSON || scanForSecret(stored)
 	}
 	var object any
 	switch format {
 	case Encrypted:
 		return false
 	case Protobuf:
-		var envelope runtime.Unknown
-		if envelope.Unmarshal(stored[len(protobufPrefix):]) != nil || envelope.Kind == "" {
-			return true // The envelope is corrupt, so the kind is unknown.
-		}
-		decoded, _, err := protobufSerializer.Decode(stored, nil, nil)
-		var jsonBytes []byte
-		if err == nil {
-			jsonBytes, err = json.Marshal(decoded)
-		}
-		if hasTooManyElements(jsonBytes, JSON) {
-			return mentionsSecret(jsonBytes)
-		}
-		if err != nil || json.Unmarshal(jsonBytes, &object) != nil {
-			return isSecret(envelope.APIVersion, envelope.Kind) || embedsSecret(envelope.Raw)
-		}
+		return protobufHasSecrets(stored)
 	case CBOR:
 		if direct.Unmarshal(stored, &object) != nil {
 			return true
@@ -46,40 +32,104 @@ func HasSecrets(stored []byte) bool {
 		if json.Unmarshal(stored, &object) != nil {
 			return embedsSecret(stored)
 		}
+		if hasDuplicateFields(stored, object) && scanForSecret(stored) {
+			return true
+		}
 	default:
 		return embedsSecret(stored)
 	}
+	return objectHasSecrets(object)
+}
+
+func protobufHasSecrets(stored []byte) bool {
+	var envelope runtime.Unknown
+	if envelope.Unmarshal(stored[len(protobufPrefix):]) != nil || envelope.Kind == "" {
+		return true // The envelope is corrupt, so the kind is unknown.
+	}
+
+	decoded, _, err := protobufSerializer.Decode(stored, nil, nil)
+	var jsonBytes []byte
+	if err == nil {
+		jsonBytes, err = json.Marshal(decoded)
+	}
+	if hasTooManyElements(jsonBytes, JSON) {
+		return isSecretType(envelope.APIVersion, envelope.Kind) || envelope.Kind == "SecretList" || scanForSecret(jsonBytes)
+	}
+
+	var object any
+	if err != nil || json.Unmarshal(jsonBytes, &object) != nil {
+		return isSecretType(envelope.APIVersion, envelope.Kind) || embedsSecret(envelope.Raw)
+	}
+	return objectHasSecrets(object)
+}
+
+// objectHasSecrets takes decoded JSON or CBOR, and masks it as a side effect.
+func objectHasSecrets(object any) bool {
 	root, _ := object.(map[string]any)
 	_, found := maskAll(object, false)
-	return found || isSecret(root["apiVersion"], root["kind"])
+	return found || isSecretType(root["apiVersion"], root["kind"])
 }
 
-// mentionsSecret checks each string of valid JSON separately, so it also matches mere references to a Secret.
-func mentionsSecret(jsonBytes []byte) bool {
-	for {
-		if _, jsonBytes, _ = bytes.Cut(jsonBytes, []byte{'"'}); len(jsonBytes) == 0 {
-			return false
-		}
-		end := 0
-		for ; jsonBytes[end] != '"'; end++ {
-			if jsonBytes[end] == '\\' {
-				end++
+// scanForSecret searches valid JSON that has too many elements to be decoded, or duplicate fields that decoding drops. It keeps
+// only the objects that are open.
+func scanForSecret(jsonBytes []byte) bool {
+	open := []secretFields{{}}
+	var name string
+	for len(jsonBytes) > 0 {
+		object := &open[len(open)-1]
+		switch jsonBytes[0] {
+		case '{':
+			open = append(open, secretFields{})
+		case '}':
+			if object.isSecretWithData() {
+				return true
 			}
+			open = open[:len(open)-1]
+		case '"':
+			var text []byte
+			if text, jsonBytes = cutJSONString(jsonBytes); embedsSecret(text) {
+				return true
+			}
+			if bytes.HasPrefix(bytes.TrimLeft(jsonBytes, " \t\r\n"), []byte(":")) {
+				name, text = string(text), nil
+			}
+			object.add(name, string(text))
+			continue
 		}
-		text := jsonBytes[:end]
-		if bytes.ContainsRune(text, '\\') {
-			var unescaped string
-			_ = json.Unmarshal(fmt.Appendf(nil, `"%s"`, text), &unescaped)
-			text = []byte(unescaped)
-		}
-		if string(text) == "Secret" || string(text) == "SecretList" || embedsSecret(text) {
-			return true
-		}
-		jsonBytes = jsonBytes[end+1:]
+		jsonBytes = jsonBytes[1:]
 	}
+	return false
 }
 
-func isSecret(apiVersion, kind any) bool { return apiVersion == "v1" && kind == "Secret" }
+// cutJSONString decodes the string with which valid JSON continues.
+func cutJSONString(jsonBytes []byte) (text, rest []byte) {
+	end := 1
+	for ; jsonBytes[end] != '"'; end++ {
+		if jsonBytes[end] == '\\' {
+			end++
+		}
+	}
+
+	text = jsonBytes[1:end]
+	if bytes.ContainsRune(text, '\\') {
+		var unescaped string
+		_ = json.Unmarshal(jsonBytes[:end+1], &unescaped)
+		text = []byte(unescaped)
+	}
+	return text, jsonBytes[end+1:]
+}
+
+// isSecretType reports whether the type alone makes a value a Secret, even if it has no data or cannot be decoded.
+func isSecretType(apiVersion, kind any) bool { return apiVersion == "v1" && kind == "Secret" }
+
+// readSecretFields applies the rule for manifests in text to a decoded object. That rule needs no apiVersion.
+func readSecretFields(object map[string]any) (fields secretFields) {
+	for name, value := range object {
+		text, _ := value.(string)
+		fields.add(name, text)
+	}
+	return fields
+}
 
 // maskPrefix starts the placeholder for a masked value. It is not valid base64, so it cannot be mistaken for Secret data.
 const maskPrefix = "<masked: "
@@ -89,11 +139,14 @@ const maskPrefix = "<masked: "
 func maskAll(part any, inSecretList bool) (masked any, hasSecrets bool) {
 	switch part := part.(type) {
 	case map[string]any:
-		if inSecretList || isSecret(part["apiVersion"], part["kind"]) {
-			return part, maskSecret(part)
+		fields := readSecretFields(part)
+		isSecret := fields.isSecret && fields.isSecretWithData()
+		if isSecret || inSecretList || isSecretType(part["apiVersion"], part["kind"]) {
+			hasSecrets = maskSecret(part)
 		}
+
 		for name, child := range part {
-			inSecretList := name == "items" && part["apiVersion"] == "v1" && part["kind"] == "SecretList"
+			inSecretList := name == "items" && fields.isSecretList
 			if maskedChild, found := maskAll(child, inSecretList); found {
 				part[name], hasSecrets = maskedChild, true
 			}

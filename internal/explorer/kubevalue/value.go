@@ -40,7 +40,7 @@ type Value struct {
 	// YAML is the object without its managedFields. It is empty if the value is not a Kubernetes object, or is
 	// protobuf of an unknown kind.
 	YAML string
-	// Incomplete explains which stored fields YAML lacks. It is empty if this build knows all of them.
+	// Incomplete explains which stored fields YAML lacks or rounds. It is empty if YAML is exact.
 	Incomplete string
 	// Fields lists an object of an unknown kind by its protobuf field numbers.
 	Fields string
@@ -67,6 +67,9 @@ func Read(stored []byte, visibility SecretVisibility) Value {
 	v := decodeValue(stored, visibility)
 	if v.HasSecrets = HasSecrets(stored); v.HasSecrets && visibility == Masked {
 		v.Fields = ""
+		if v.Format == JSON && v.YAML != "" && !isMaskable(stored) {
+			v.YAML = ""
+		}
 	}
 	return v
 }

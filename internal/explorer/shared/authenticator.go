@@ -144,9 +144,7 @@ func (u kubeUser) resolveCluster(ctx context.Context, cluster *v1alpha1.EtcdClus
 	target := &explorer.ResolvedTarget{Connect: u.newConnectFunc(cluster), ConfigKey: configKey(cluster), Target: explorer.Target{
 		ID: cluster.Namespace + "." + cluster.Name, Title: cluster.Name + " (" + cluster.Namespace + ")", CanReveal: allowed[explorer.PermissionReveal],
 	}}
-	if user := cluster.Annotations[access.AnnotationExplorerUser]; user != "" {
-		target.Title += " as " + bounds.SanitizeText(user)
-	}
+	target.Target = target.WithLogin(bounds.SanitizeText(cluster.Annotations[access.AnnotationExplorerUser]))
 	target.ReadClusterStatus = u.newClusterStatusFunc(client.ObjectKeyFromObject(cluster))
 	if !allowed[explorer.PermissionUpdate] {
 		target.ReadOnly = deniedMessage(cluster, explorer.PermissionUpdate)

@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/explorer"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
@@ -44,6 +47,11 @@ func configKey(c *v1alpha1.EtcdCluster) string {
 
 func (a *Authenticator) newConnectFunc(c *v1alpha1.EtcdCluster) func(context.Context) (*keyspace.Client, error) {
 	return func(ctx context.Context) (*keyspace.Client, error) {
+		if ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady); ready != nil && ready.Reason == string(reason.Hibernated) {
+			return nil, explorer.Errorf(explorer.CodeHibernated,
+				"%[1]s is hibernated, so no member is running. Run `kubectl quorate -n %[2]s wake %[1]s` to start it.", c.Name, c.Namespace)
+		}
+
 		user := c.Annotations[access.AnnotationExplorerUser]
 		if user == "" && access.IsSharedClientDenied(c) {
 			return nil, explorer.Errorf(explorer.CodeDenied, "%[1]s has auth.sharedClient: Denied. Create an EtcdUser for the explorer, "+

@@ -1,10 +1,16 @@
 package shared
 
 import (
+	"errors"
 	"slices"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/explorer"
 )
 
 // TestEndpointsFollowMembership verifies that the endpoints and the config key follow the actual members when the
@@ -43,5 +49,15 @@ func TestEndpointsFollowMembership(t *testing.T) {
 			t.Errorf("%s: reconnect = %v, want %v", step.name, key != previousKey, step.wantReconnect)
 		}
 		previousKey = key
+	}
+}
+
+func TestHibernatedClusterIsNamed(t *testing.T) {
+	c := &v1alpha1.EtcdCluster{}
+	c.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Reason: string(reason.Hibernated)}}
+
+	_, err := NewAuthenticator(fake.NewFakeClient()).newConnectFunc(c)(t.Context())
+	if e, ok := errors.AsType[*explorer.Error](err); !ok || e.Code != explorer.CodeHibernated {
+		t.Errorf("got %v", err)
 	}
 }

@@ -26,6 +26,8 @@ type File struct {
 	Size int64
 	// Verified is false for a member's database file, which has no checksum.
 	Verified bool
+	// MemberIDs lists the members that the cluster had. It is empty if the database names none.
+	MemberIDs []uint64
 
 	db *bolt.DB
 	// tx is the only transaction. If the file were truncated, bbolt would fault in a new one while it holds its locks.

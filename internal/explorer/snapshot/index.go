@@ -10,6 +10,7 @@ import (
 	"iter"
 	"runtime/debug"
 	"slices"
+	"strconv"
 	"strings"
 
 	bolt "go.etcd.io/bbolt"
@@ -22,7 +23,7 @@ import (
 
 // The layout of etcd's database, which is the same in all releases of etcd 3.
 const (
-	bucketKeys, bucketMeta, bucketLeases = "key", "meta", "lease"
+	bucketKeys, bucketMeta, bucketLeases, bucketMembers = "key", "meta", "lease", "members"
 	// revisionLength is the length of a key in bucketKeys: the revision, '_', and the position in the transaction.
 	// The key of a deletion has one more byte.
 	revisionLength = 8 + 1 + 8
@@ -80,6 +81,7 @@ func (f *File) buildIndex(ctx context.Context, tx *bolt.Tx) error {
 	if err != nil {
 		return err
 	}
+	f.MemberIDs = readMemberIDs(tx)
 	slices.SortFunc(f.records, func(a, b record) int { return cmp.Or(strings.Compare(a.key, b.key), bytes.Compare(a.id[:], b.id[:])) })
 	for r := range f.findRange("", unbounded, f.Revision) {
 		if f.Keys++; f.leases[r.lease] != nil {
@@ -87,6 +89,21 @@ func (f *File) buildIndex(ctx context.Context, tx *bolt.Tx) error {
 		}
 	}
 	return nil
+}
+
+func readMemberIDs(tx *bolt.Tx) (ids []uint64) {
+	bucket := tx.Bucket([]byte(bucketMembers))
+	if bucket == nil {
+		return nil
+	}
+
+	_ = bucket.ForEach(func(key, _ []byte) error {
+		if id, err := strconv.ParseUint(string(key), 16, 64); err == nil {
+			ids = append(ids, id)
+		}
+		return nil
+	})
+	return ids
 }
 
 func (x *index) readLeases(tx *bolt.Tx) error {

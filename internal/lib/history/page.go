@@ -16,6 +16,8 @@ type Change struct {
 	Keys     int64  `json:"keys"`
 	FirstKey []byte `json:"firstKey"`
 	LastKey  []byte `json:"lastKey,omitempty"`
+	// Discarded is true for a change in the archive that a restore or a recovery has undone.
+	Discarded bool `json:"discarded,omitempty"`
 }
 
 // Page is the result of one step of a search.

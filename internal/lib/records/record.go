@@ -77,3 +77,6 @@ func (r Record) findField(wantNumber protowire.Number, wantType protowire.Type) 
 		rest = rest[size:]
 	}
 }
+
+// Visitor visits the records of the revisions from first to last, inclusive, until visit returns false.
+type Visitor func(first, last int64, visit func(Record) bool) error

@@ -40,13 +40,10 @@ func ConnectWithRetries(ctx context.Context, sess *session.Session, connect func
 	return etcd, nil
 }
 
-// formatTitle names the cluster, and the user whose keys the explorer shows.
-func formatTitle(c *v1alpha1.EtcdCluster, login etcdconn.Login) string {
-	title := fmt.Sprintf("%s (%s)", c.Name, c.Namespace)
-	if login, _ = login.ForKeys(c); login.User != "" { // openCluster reports the error.
-		title += " as " + login.User
-	}
-	return title
+// findEtcdUser returns the user whose keys the explorer shows, or "" for the shared client.
+func findEtcdUser(c *v1alpha1.EtcdCluster, login etcdconn.Login) string {
+	login, _ = login.ForKeys(c) // openCluster reports the error.
+	return login.User
 }
 
 // checkLogin connects once, and reports a wrong password or a missing --etcd-user. The latter is only a warning, because the

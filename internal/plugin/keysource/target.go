@@ -3,7 +3,9 @@ package keysource
 import (
 	"context"
 	"errors"
+	"fmt"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -63,14 +65,10 @@ func (o *Options) ResolveOne(ctx context.Context, sess *session.Session, args []
 func (o *Options) ResolveClusters(ctx context.Context, sess *session.Session, args []string) ([]explorer.ResolvedTarget, error) {
 	newClusterTarget := func(c *v1alpha1.EtcdCluster, login etcdconn.Login) explorer.ResolvedTarget {
 		return explorer.ResolvedTarget{
-			Target: o.newTarget(c.Name, formatTitle(c, login)),
+			Target: o.newTarget(c.Name, fmt.Sprintf("%s (%s)", c.Name, c.Namespace)).WithLogin(findEtcdUser(c, login)),
 			WAL:    walclient.New(sess, c, etcdconn.NewPodDialer(sess, c.Namespace)),
 			Connect: func(ctx context.Context) (*keyspace.Client, error) {
-				etcd, err := openCluster(ctx, sess, c, login)
-				if _, unavailable := errors.AsType[*etcdconn.UnavailableError](err); unavailable || exit.Code(err) == exit.Stalled {
-					err = explorer.Errorf(explorer.CodeUnavailable, "%s", sess.TargetFlags().AddToCommands(output.FormatError(err)))
-				}
-				return etcd, err
+				return reopenCluster(ctx, sess, client.ObjectKeyFromObject(c), login)
 			},
 			ReadClusterStatus: func(ctx context.Context) clusterstatus.Status {
 				return clusterstatus.Read(ctx, sess, client.ObjectKeyFromObject(c))
@@ -98,6 +96,31 @@ func (o *Options) ResolveClusters(ctx context.Context, sess *session.Session, ar
 		targets = append(targets, newClusterTarget(&clusters[i], etcdconn.Login{}))
 	}
 	return targets, err
+}
+
+// reopenCluster is openCluster for a cluster that may have been hibernated or deleted since the command started.
+func reopenCluster(ctx context.Context, sess *session.Session, key client.ObjectKey, login etcdconn.Login) (*keyspace.Client, error) {
+	c := &v1alpha1.EtcdCluster{}
+	switch err := sess.Get(ctx, key, c); {
+	case apierrors.IsNotFound(err):
+		return nil, newPageError(sess, explorer.CodeDeleted,
+			fmt.Errorf("the EtcdCluster %[1]s was deleted. `kubectl quorate status %[1]s` shows whether its volumes are left", key.Name))
+	case err != nil:
+		return nil, err
+	}
+
+	etcd, err := openCluster(ctx, sess, c, login)
+	if err != nil && c.Spec.Hibernated {
+		return nil, newPageError(sess, explorer.CodeHibernated, etcdcluster.CheckActive(c))
+	}
+	if _, unavailable := errors.AsType[*etcdconn.UnavailableError](err); unavailable {
+		return nil, newPageError(sess, explorer.CodeUnavailable, err)
+	}
+	return etcd, err
+}
+
+func newPageError(sess *session.Session, code string, err error) error {
+	return explorer.Errorf(code, "%s", sess.TargetFlags().AddToCommands(output.FormatError(err)))
 }
 
 func (o *Options) newTarget(id, title string) explorer.Target {

@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"strings"
+	"sync"
 
 	"golang.org/x/term"
 )
@@ -15,10 +16,13 @@ const (
 	barLineWidth = barWidth + len("[] 100%")
 )
 
-// Bar is a progress bar that stays below the lines that are written through it. It needs no escape sequences.
+// Bar is a progress bar that stays below the lines that are written through it. It needs no escape sequences, and is safe
+// for concurrent use.
 type Bar struct {
 	Terminal io.Writer
-	line     string
+
+	mu   sync.Mutex
+	line string
 }
 
 // NewBar returns a bar that is drawn only if out is a terminal.
@@ -31,6 +35,9 @@ func NewBar(out io.Writer) *Bar {
 
 // Set draws the bar.
 func (b *Bar) Set(percent int) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
 	percent = min(100, max(0, percent))
 	filled := percent * barWidth / 100
 	b.line = fmt.Sprintf("\r[%s%s] %3d%%", strings.Repeat("#", filled), strings.Repeat("-", barWidth-filled), percent)
@@ -39,6 +46,9 @@ func (b *Bar) Set(percent int) {
 
 // Write prints complete lines above the bar.
 func (b *Bar) Write(lines []byte) (int, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
 	b.Erase()
 	defer fmt.Fprint(b.Terminal, b.line)
 	return b.Terminal.Write(lines)

@@ -52,6 +52,7 @@ func (s *Session) Confirm(ctx context.Context, options ConfirmOptions, descripti
 		fmt.Fprintln(s.Out)
 		return false, err
 	}
+	s.endSilence()
 	if a := strings.ToLower(strings.TrimSpace(answer)); a != "y" && a != "yes" {
 		return false, exit.Errorf(exit.NotConfirmed, "not confirmed, so nothing was done")
 	}

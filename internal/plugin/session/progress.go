@@ -1,7 +1,6 @@
 package session
 
 import (
-	"fmt"
 	"strings"
 	"time"
 
@@ -9,8 +8,8 @@ import (
 	"github.com/quorate/quorate/internal/lib/units"
 )
 
-// ProgressInterval is the time between two lines about long work. With the polls, no command is silent for five seconds.
-const ProgressInterval = 4 * time.Second
+// ProgressInterval is the time between two lines about long work. It leaves a busy machine room, so that no silence lasts five seconds.
+const ProgressInterval = 3 * time.Second
 
 // ProgressLine keeps a PollFunc from printing more than one line for each tenth of a copy, or for each ProgressInterval.
 type ProgressLine struct {
@@ -34,28 +33,21 @@ func (l *ProgressLine) hasNews(p *v1alpha1.Progress) bool {
 
 // progressPrinter prints the progress of one wait.
 type progressPrinter struct {
-	session              *Session
-	isNeverSilent        bool
-	startedAt, printedAt time.Time
-	last                 string
+	session *Session
+	last    string
 }
 
 // print prints progress that has changed. It leaves out the lines after the first if they are the previous ones, because a cause
 // changes more often than its advice.
-func (p *progressPrinter) print(progress string, isDone bool) {
-	text := progress
-	switch line, advice, _ := strings.Cut(progress, "\n"); {
-	case progress != "" && progress != p.last:
-		if strings.HasSuffix(p.last, "\n"+advice) {
-			text = line
-		}
-		p.last = progress
-	case p.isNeverSilent && !isDone && time.Since(p.printedAt) >= ProgressInterval:
-		text = fmt.Sprintf("Still waiting (%s so far).", time.Since(p.startedAt).Round(time.Second))
-	default:
+func (p *progressPrinter) print(progress string) {
+	if progress == "" || progress == p.last {
 		return
 	}
 
-	p.printedAt = time.Now()
-	p.session.PrintLinef(p.session.Out, "%s  %s", p.printedAt.Format(time.TimeOnly), strings.TrimSuffix(text, "\n"))
+	text := progress
+	if line, advice, _ := strings.Cut(progress, "\n"); strings.HasSuffix(p.last, "\n"+advice) {
+		text = line
+	}
+	p.last = progress
+	p.session.PrintLinef(p.session.Out, "%s  %s", time.Now().Format(time.TimeOnly), strings.TrimSuffix(text, "\n"))
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"net/url"
@@ -50,11 +49,13 @@ type Session struct {
 	GracePeriod time.Duration
 	// DialPod, unless it is nil, replaces the port-forward to POD:PORT.
 	DialPod func(ctx context.Context, address string) (net.Conn, error)
+
+	console *console
 }
 
 // New returns a Session that has not loaded its configuration yet.
 func New(streams genericiooptions.IOStreams) *Session {
-	return &Session{IOStreams: streams, flags: genericclioptions.NewConfigFlags(true)}
+	return &Session{IOStreams: streams, flags: genericclioptions.NewConfigFlags(true), console: &console{lastLineAt: time.Now()}}
 }
 
 // LoadConfig creates the clients from the flags and the kubeconfig. It sends no request.
@@ -183,9 +184,4 @@ func (s *Session) TargetFlags() (flags output.TargetFlags) {
 		flags.Namespace = *f.Namespace
 	}
 	return flags
-}
-
-// PrintLinef prints a line, and adds the user's target flags to any command that it suggests.
-func (s *Session) PrintLinef(out io.Writer, format string, args ...any) {
-	fmt.Fprintln(out, s.TargetFlags().AddToCommands(fmt.Sprintf(format, args...)))
 }

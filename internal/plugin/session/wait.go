@@ -58,7 +58,8 @@ func IsDetached(err error) bool {
 }
 
 // PollFunc checks an operation once. progress is a line for the user, or "". Transient errors are retried, an
-// exit.Stalled error ends the wait if it lasts for the grace period, and any other error ends it immediately.
+// exit.Stalled error ends the wait if it lasts for the grace period, and any other error ends it immediately. During the grace period,
+// only progress is printed, so it should name the cause.
 type PollFunc func(context.Context) (progress string, done bool, err error)
 
 // WaitFor polls until the operation is done, and prints its progress whenever that changes. detachMessage describes
@@ -73,8 +74,12 @@ func (s *Session) WaitFor(ctx context.Context, w WaitOptions, detachMessage stri
 		ctx, cancel = context.WithTimeout(ctx, w.Timeout)
 		defer cancel()
 	}
+	if w.isNeverSilent {
+		defer s.ShowSignsOfLife(s.Out)()
+	}
+
 	var stalledSince time.Time
-	printer := progressPrinter{session: s, isNeverSilent: w.isNeverSilent, startedAt: time.Now(), printedAt: time.Now()}
+	printer := progressPrinter{session: s}
 	for {
 		progress, done, err := poll(ctx)
 		switch {
@@ -82,7 +87,7 @@ func (s *Session) WaitFor(ctx context.Context, w WaitOptions, detachMessage stri
 			stalledSince = time.Time{}
 		case exit.Code(err) == exit.Stalled && stalledSince.IsZero(): // Its advice is not printed yet: one slow answer may be the cause.
 			stalledSince = time.Now()
-			fmt.Fprintf(s.ErrOut, "The operation is blocked at the moment. Checking again for up to %s.\n", s.gracePeriod())
+			s.PrintLinef(s.ErrOut, "The operation is blocked at the moment. Checking again for up to %s.", s.gracePeriod())
 		case exit.Code(err) == exit.Stalled && time.Since(stalledSince) < s.gracePeriod():
 		case !isTransient(err):
 			return err
@@ -90,7 +95,7 @@ func (s *Session) WaitFor(ctx context.Context, w WaitOptions, detachMessage stri
 			progress = err.Error()
 		}
 		if ctx.Err() == nil {
-			printer.print(progress, done)
+			printer.print(progress)
 		}
 		if done {
 			return nil

@@ -3,6 +3,7 @@
 package storejob
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -73,13 +74,16 @@ func (j *Job) Start(ctx context.Context, timeout time.Duration, greet func(conte
 	wait := session.WaitOptions{Wait: true, Timeout: timeout, Interval: startPollInterval}.NeverSilent()
 	err := j.sess.WaitFor(ctx, wait, "The Job has not answered", func(ctx context.Context) (string, bool, error) {
 		running, delay, err := j.observe(ctx)
-		if j.Pod = running; running == nil {
-			return delay, false, err
+		if j.Pod = running; running != nil {
+			if err = greet(ctx); !exit.HasCode(err) {
+				return "", err == nil, nil
+			}
 		}
-		if err = greet(ctx); exit.HasCode(err) {
-			return "", false, err
+
+		if err != nil && exit.Code(err) == exit.Stalled {
+			delay = cmp.Or(delay, err.Error())
 		}
-		return "", err == nil, nil
+		return delay, false, err
 	})
 	if err != nil {
 		j.Delete(ctx)

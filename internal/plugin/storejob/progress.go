@@ -2,7 +2,6 @@ package storejob
 
 import (
 	"cmp"
-	"fmt"
 	"io"
 	"sync"
 	"sync/atomic"
@@ -17,36 +16,26 @@ import (
 
 // progressPrinter prints what a Job reports while it works on queries. It is safe for concurrent use.
 type progressPrinter struct {
-	out io.Writer
-
-	mu sync.Mutex
-	// quietSince is the time of the last line, or the one at which the Job began to work after a pause.
-	quietSince, reportedAt time.Time
-	hadTrouble             bool
+	sess       *session.Session
+	hadTrouble atomic.Bool
 }
 
 // print prints a line for each session.ProgressInterval of work, and the first trouble at once.
 func (p *progressPrinter) print(progress backupformat.Progress) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
+	hasTrouble := progress.Trouble != ""
+	hasNewTrouble := !p.hadTrouble.Swap(hasTrouble) && hasTrouble
+	isDue := p.sess.Silence() > session.ProgressInterval-query.ProgressInterval/2
 
-	now := time.Now()
-	if now.Sub(p.reportedAt) > 2*query.ProgressInterval {
-		p.quietSince = now.Add(-2 * query.ProgressInterval)
-	}
-	hasNewTrouble := progress.Trouble != "" && !p.hadTrouble
-	p.reportedAt, p.hadTrouble = now, progress.Trouble != ""
-
-	if hasNewTrouble || now.Sub(p.quietSince) > session.ProgressInterval-query.ProgressInterval/2 {
-		fmt.Fprintln(p.out, cmp.Or(backuppod.DescribeProgress(progress), "The Job is still working."))
-		p.quietSince = now
+	if hasNewTrouble || isDue {
+		p.sess.PrintLinef(p.sess.ErrOut, "%s", cmp.Or(backuppod.DescribeProgress(progress), "The Job is still working."))
 	}
 }
 
 // showDownload returns a function that takes the percentage of a download, and one that ends the display. A terminal gets a bar.
 // A line follows for each session.ProgressInterval without a terminal, or without an advance.
-func showDownload(out io.Writer) (set func(percent int), end func()) {
+func showDownload(sess *session.Session) (set func(percent int), end func()) {
 	const notBegun = -1
+	out := sess.ErrOut
 	bar, ended := output.NewBar(out), make(chan struct{})
 
 	var current atomic.Int64
@@ -54,21 +43,22 @@ func showDownload(out io.Writer) (set func(percent int), end func()) {
 
 	var printer sync.WaitGroup
 	printer.Go(func() {
-		for previous := int64(notBegun); ; {
+		delay := max(session.ProgressInterval-sess.Silence(), query.ProgressInterval)
+		for previous := int64(notBegun); ; delay = session.ProgressInterval {
 			select {
 			case <-ended:
 				return
-			case <-time.After(session.ProgressInterval):
+			case <-time.After(delay):
 			}
 
 			switch percent := current.Load(); percent {
 			case notBegun: // The Job reports its merge.
 			case previous:
 				bar.Erase()
-				fmt.Fprintf(out, "Downloaded %d%%. The store or the connection to the Job is slow.\n", percent)
+				sess.PrintLinef(out, "Downloaded %d%%. The store or the connection to the Job is slow.", percent)
 			default:
 				if previous = percent; bar.Terminal == io.Discard {
-					fmt.Fprintf(out, "Downloaded %d%%.\n", percent)
+					sess.PrintLinef(out, "Downloaded %d%%.", percent)
 				}
 			}
 		}

@@ -1,13 +1,22 @@
 package storejob
 
 import (
+	"context"
+	"errors"
+	"io"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"k8s.io/cli-runtime/pkg/genericiooptions"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/query"
+	"github.com/quorate/quorate/internal/plugin/plugintest"
+	"github.com/quorate/quorate/internal/plugin/session"
 )
 
 // timedLines fails a test if more than five seconds pass without a line.
@@ -29,10 +38,34 @@ func (l *timedLines) wantRecent() {
 	}
 }
 
+func newSessionWithOutput(out io.Writer) *session.Session {
+	return session.New(genericiooptions.IOStreams{Out: out, ErrOut: out})
+}
+
+// TestStartOfJobIsNeverSilent has a slow API server, and an operator that never reports its image.
+func TestStartOfJobIsNeverSilent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		out, store := &timedLines{t: t, last: time.Now()}, plugintest.NewStore("main")
+		store.Status.Record.Jobs.Image = ""
+		sess := newSessionWithOutput(out)
+		sess.Namespace, sess.Client = "prod", interceptor.NewClient(plugintest.NewSession(t, nil, store).Client.(client.WithWatch), interceptor.Funcs{
+			Create: func(context.Context, client.WithWatch, client.Object, ...client.CreateOption) error {
+				time.Sleep(8 * time.Second)
+				return errors.New("the admission webhook has timed out")
+			},
+		})
+
+		_, err := (&Jobs{Session: sess}).List(t.Context(), Settings{Store: store}, nil, backupformat.Selection{}, time.Minute)
+		if out.wantRecent(); err == nil || !strings.Contains(err.Error(), "webhook") {
+			t.Errorf("got %v after:\n%s", err, &out.text)
+		}
+	})
+}
+
 func TestQueryIsNeverSilent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out := &timedLines{t: t, last: time.Now()}
-		printer := progressPrinter{out: out}
+		printer := progressPrinter{sess: newSessionWithOutput(out)}
 		for done := range int64(20) {
 			time.Sleep(query.ProgressInterval)
 			progress := backupformat.Progress{Step: backupformat.StepSegments, Done: done, Total: 20}
@@ -43,7 +76,7 @@ func TestQueryIsNeverSilent(t *testing.T) {
 		}
 
 		out.wantRecent()
-		if text := out.text.String(); !strings.Contains(text, "7 of 20 segments (35%). The Job is delayed") || strings.Count(text, "\n") > 7 {
+		if text := out.text.String(); !strings.Contains(text, "7 of 20 segments (35%). The Job is delayed") || strings.Count(text, "\n") > 8 {
 			t.Errorf("printed:\n%s", text)
 		}
 	})
@@ -52,9 +85,9 @@ func TestQueryIsNeverSilent(t *testing.T) {
 func TestDownloadIsNeverSilent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out := &timedLines{t: t, last: time.Now()}
-		set, end := showDownload(out)
+		set, end := showDownload(newSessionWithOutput(out))
 		set(40)
-		time.Sleep(10 * time.Second)
+		time.Sleep(8 * time.Second)
 		end()
 
 		if want := "Downloaded 40%.\nDownloaded 40%. The store or the connection to the Job is slow.\n"; out.text.String() != want {

@@ -77,9 +77,12 @@ func (js *Jobs) connect(ctx context.Context, s Settings, timeout time.Duration) 
 		js.running[i].Delete(ctx)
 		js.running = slices.Delete(js.running, i, i+1)
 	}
+
+	js.Session.PrintLinef(js.Session.ErrOut, "Reading EtcdBackupStore %s (%s) with a temporary Job.", s.Store.Name, s.Store.Spec.URL)
+	defer js.Session.ShowSignsOfLife(js.Session.ErrOut)()
+
 	sess, token := *js.Session, transfer.NewToken()
 	sess.Out = sess.ErrOut
-	fmt.Fprintf(sess.Out, "Reading EtcdBackupStore %s (%s) with a temporary Job.\n", s.Store.Name, s.Store.Spec.URL)
 	request := backupformat.Request{Query: &backupformat.Query{TokenHash: token.Hash()}}
 	j := &queryJob{Job: s.NewJob(&sess, FindOperatorSettings(ctx, &sess, s.Store.Name, js.Image), request), key: key}
 	err := j.Start(ctx, timeout, func(ctx context.Context) (err error) {
@@ -90,7 +93,7 @@ func (js *Jobs) connect(ctx context.Context, s Settings, timeout time.Duration) 
 		return nil, err
 	}
 	j.client.DescribeFailure = func(r backupformat.Result) string { return j.describeFailure(context.WithoutCancel(ctx), "", r) }
-	j.client.OnProgress = (&progressPrinter{out: sess.Out}).print
+	j.client.OnProgress = (&progressPrinter{sess: &sess}).print
 	js.running = append(js.running, j)
 	return j, nil
 }
@@ -128,6 +131,8 @@ func (js *Jobs) List(ctx context.Context, s Settings, dirs []string, selection b
 	if err != nil {
 		return c, err
 	}
+
+	defer js.Session.ShowSignsOfLife(js.Session.ErrOut)()
 
 	lister := *j.client
 	lister.WithSummaries = js.WithSummaries
@@ -168,8 +173,8 @@ func (js *Jobs) FindLookAlikes(ctx context.Context, s Settings, selection backup
 
 // SaveTemporary downloads the plain snapshot of the state; see query.Client.SaveSnapshot.
 func (s *Selected) SaveTemporary(ctx context.Context, dir, pattern string) (string, error) {
-	out, selection := s.jobs.Session.ErrOut, backupformat.Selection{Name: s.Name, SHA256: s.SHA256, AllowUnprotected: s.allowUnprotected}
-	fmt.Fprintf(out, "Downloading %s.\n", s.Describe(time.Now()))
+	sess, selection := s.jobs.Session, backupformat.Selection{Name: s.Name, SHA256: s.SHA256, AllowUnprotected: s.allowUnprotected}
+	sess.PrintLinef(sess.ErrOut, "Downloading %s.", s.Describe(time.Now()))
 	j, err := s.jobs.connect(ctx, s.Settings, ListTimeout)
 	if err != nil {
 		return "", fmt.Errorf("%w. No file was written", err)
@@ -178,7 +183,7 @@ func (s *Selected) SaveTemporary(ctx context.Context, dir, pattern string) (stri
 	if s.Point != nil {
 		selection.SHA256, selection.Point, selection.KeepHistory = "", s.Point, s.selection.KeepHistory
 	}
-	setPercent, end := showDownload(out)
+	setPercent, end := showDownload(sess)
 	path, err := j.client.SaveSnapshot(ctx, selection, dir, pattern, setPercent)
 	if end(); err != nil {
 		return "", fmt.Errorf("%w. No file was written", j.explain(ctx, err))
@@ -207,6 +212,9 @@ func (js *Jobs) OpenArchive(ctx context.Context, cluster, storeName string) (*qu
 	inv.PrintOtherStores(js.Session, cluster, store.Name)
 	client := *j.client
 	client.Archive = query.Archive{Namespace: c.Namespace, Cluster: cluster, Timelines: ListTimelines(c), KeepHistory: ExplorerHistory, CatchUp: uploadAllowance}
+	if t := c.Status.Timeline; t != nil {
+		client.Archive.Fork = query.Fork{Ancestors: parseTimelines(t.Ancestors), Revision: t.ForkRevision}
+	}
 	for _, s := range inv.Schedules {
 		if a := s.EffectiveArchive(); a != nil && a.Interval != nil && s.Spec.SourceName() == cluster {
 			client.Archive.CatchUp = max(client.Archive.CatchUp, a.Interval.Duration+uploadAllowance)
@@ -216,11 +224,15 @@ func (js *Jobs) OpenArchive(ctx context.Context, cluster, storeName string) (*qu
 }
 
 // ListTimelines returns the ID of a cluster's timeline, and then those that it supersedes.
-func ListTimelines(c *v1alpha1.EtcdCluster) (ids []etcd.ClusterID) {
+func ListTimelines(c *v1alpha1.EtcdCluster) []etcd.ClusterID {
 	texts := []string{c.Status.ClusterID}
 	if t := c.Status.Timeline; t != nil {
 		texts = appendNew(texts, slices.Concat(t.Replaced, t.Ancestors)...)
 	}
+	return parseTimelines(texts)
+}
+
+func parseTimelines(texts []string) (ids []etcd.ClusterID) {
 	for _, text := range texts {
 		if id := etcd.ClusterID(0); id.UnmarshalText([]byte(text)) == nil {
 			ids = append(ids, id)

@@ -76,6 +76,8 @@ type Selected struct {
 
 	jobs   *Jobs
 	moment Moment
+	// fork is set if Point is in a later timeline than its base.
+	fork *backupformat.ForkPeriod
 	// selection has chosen the state, unless that was named.
 	selection        backupformat.Selection
 	allowUnprotected bool
@@ -123,6 +125,22 @@ func (s *Selected) BackupSelector() *v1alpha1.BackupSelector {
 	return source
 }
 
+// StateForDryRun returns what a dry run of BackupSelector would select in the archive. It returns nil if only the operator's Job
+// can tell: if this Job has selected by another request, or has done without the keys that the restore needs.
+func (s *Selected) StateForDryRun() *backupformat.SelectedState {
+	encryption := s.Settings.Store.Spec.Encryption
+	mayLackKeys := encryption != nil && encryption.OfflineIdentities
+	if s.Point == nil || s.moment.IsZero() || mayLackKeys {
+		return nil
+	}
+
+	state := &backupformat.SelectedState{Base: s.Name, Timeline: s.Timeline, Point: *s.Point}
+	if s.fork != nil {
+		state.Timeline = s.fork.Timeline
+	}
+	return state
+}
+
 // JobTemplate returns the settings of a Job that restores this state. It returns nil if there are none, or if the
 // operator takes them from the EtcdBackup.
 func (s *Selected) JobTemplate() *v1alpha1.JobTemplate {
@@ -139,7 +157,7 @@ func (s *Selected) NameEndByTime(ctx context.Context) {
 	selection.At = moment.At
 	c, err := s.jobs.List(ctx, s.Settings, nil, selection, ListTimeout)
 	if r := c.Recovery; err == nil && moment.Validate() == nil && r.Backup == s.Name && r.Point != nil && r.Point.Revision == s.Point.Revision {
-		s.moment, s.Point = moment, r.Point
+		s.moment, s.Point, s.fork = moment, r.Point, r.Fork
 	}
 }
 

@@ -166,7 +166,7 @@ func (r *resolver) selectNewest(ctx context.Context) (*Selected, error) {
 	}
 	return &Selected{
 		CatalogEntry: *entry, Point: catalog.Recovery.Point, Settings: settings,
-		listed: true, moment: r.Moment, selection: selection,
+		listed: true, moment: r.Moment, selection: selection, fork: catalog.Recovery.Fork,
 	}, nil
 }
 

@@ -3,7 +3,6 @@ package storejob
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -98,7 +97,8 @@ func FindOperatorSettings(ctx context.Context, sess *session.Session, storeName,
 		if apierrors.IsForbidden(err) {
 			advice = "have the store applied first: you may not create one"
 		}
-		fmt.Fprintf(sess.ErrOut, "No operator has reported its image and proxy in an EtcdBackupStore, so the Job uses %s. If that fails, %s.\n", found.Image, advice)
+		sess.PrintLinef(sess.ErrOut, "No operator has reported its image and proxy in an EtcdBackupStore, so the Job uses %s. If that fails, %s.",
+			found.Image, advice)
 	}
 	return found
 }

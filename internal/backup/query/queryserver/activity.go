@@ -33,16 +33,7 @@ func (a *clusterArchive) readActivity(ctx context.Context, interval query.Interv
 func (c chain) countRecords(interval query.Interval) []query.Bin {
 	bins, width := make([]query.Bin, binCount), interval.To.Sub(interval.From)/binCount
 	var mostDeletes [binCount]int64
-	meanDeletes := 0.0
 	for _, name := range c {
-		meanDeletes += float64(name.Deletes) / float64(len(c))
-	}
-	var burstAfter int64
-	for n, name := range c {
-		// A client that deletes key by key fills several segments, and the moment before it is in the first.
-		if n == 0 || name.Deletes == 0 || float64(c[n-1].Deletes) <= 2*meanDeletes || c[n-1].Last < name.After {
-			burstAfter = name.After
-		}
 		if name.Time.Before(interval.From) || name.Time.After(interval.To) {
 			continue
 		}
@@ -50,7 +41,7 @@ func (c chain) countRecords(interval query.Interval) []query.Bin {
 		bin := &bins[i]
 		bin.Puts, bin.Deletes = bin.Puts+name.Puts, bin.Deletes+name.Deletes
 		if bin.Last == 0 || name.Deletes > mostDeletes[i] {
-			bin.After, bin.Last, mostDeletes[i] = burstAfter, name.Last, name.Deletes
+			bin.After, bin.Last, mostDeletes[i] = name.After, name.Last, name.Deletes
 		}
 	}
 	return bins

@@ -35,7 +35,13 @@ func (a *clusterArchive) listChanges(ctx context.Context, q query.ChangesQuery) 
 	err = a.Reader.Visit(ctx, names, func(segment archive.Segment) error {
 		last := min(page.First-1, segment.Name.Last)
 		page.First = max(segment.Name.After, last-maxSegmentRevisions) + 1
-		page.Changes = append(page.Changes, summarizeChanges(segment, q, page.First, last)...)
+
+		lastKept := a.findLastKept(l, segment.Name.Timeline)
+		for _, change := range summarizeChanges(segment, q, page.First, last) {
+			change.Discarded = change.Revision > lastKept
+			page.Changes = append(page.Changes, change)
+		}
+
 		if readBytes += len(segment.Content); readBytes >= maxStepBytes || len(page.Changes) >= enoughChanges || page.First > segment.Name.After+1 {
 			return errStepFull
 		}

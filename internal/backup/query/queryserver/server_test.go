@@ -118,13 +118,13 @@ func TestTimesAndEvents(t *testing.T) {
 	}
 }
 
-func TestBinBeginsBeforeSlowDeletion(t *testing.T) {
+func TestBinNamesSegmentWithMostDeletions(t *testing.T) {
 	var c chain
 	for i := range 100 {
 		c = append(c, backupformat.SegmentName{After: int64(1000 * i), Last: int64(1000 * (i + 1)), Time: atSecond(i), Deletes: 1})
 	}
 	c[50].Deletes, c[51].Deletes = 100, 500
-	if bin := c.countRecords(query.Interval{From: atSecond(0), To: atSecond(binCount)})[51]; bin != (query.Bin{Deletes: 500, After: 50_000, Last: 52_000}) {
+	if bin := c.countRecords(query.Interval{From: atSecond(0), To: atSecond(4 * binCount)})[12]; bin != (query.Bin{Deletes: 602, After: 51_000, Last: 52_000}) {
 		t.Errorf("got %+v", bin)
 	}
 }

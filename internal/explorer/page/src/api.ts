@@ -1,91 +1,34 @@
 // Client for the API defined in internal/explorer/api.go. Parameters of type Key are byte strings (see keys.ts).
-// In requests and responses, keys are base64url.
+// In requests and responses, keys are base64url. `make page` generates their types, in apitypes.ts.
 
 import { signal } from '@preact/signals';
+import type * as wire from './apitypes';
 import { type Key, toBase64 } from './keys';
 
-export type Member = {
-  endpoint: string;
-  version?: string;
-  leader?: boolean;
-  learner?: boolean;
-  size?: number;
-  inUse?: number;
-  error?: string;
-};
-export type Snapshot = {
-  revision: number;
-  keys: number;
-  size: number;
-  verified: boolean;
-  takenAt?: string;
-  newerBackup?: string;
-  cluster?: string;
-};
-export type Target = {
-  id: string;
-  title: string;
-  snapshot?: Snapshot;
+export type {
+  ActiveMember,
+  Change,
+  Edit,
+  FolderLine,
+  History,
+  Lease,
+  LevelLine,
+  Move,
+  Preview,
+  SearchLine,
+  Snapshot,
+  TargetList,
+  WriteResult,
+} from './apitypes';
+
+export type Target = wire.Target & {
   // past is set by findTarget for the keys of the target `of` at an earlier revision.
   past?: { of: Target; revision: number };
-  start?: string;
-  readOnly?: string;
-  reveals: boolean;
-  wal?: boolean;
-  archive?: boolean;
-  members?: Member[];
 };
-export type TargetList = { user?: string; targets: Target[] };
-export type LevelLine = {
-  row?: { name: string; folder?: boolean };
-  end?: { next?: string; revision: number };
-  error?: ErrorBody;
-};
-export type SearchLine = {
-  keys?: string[];
-  seen: number;
-  masked?: number;
-  done?: boolean;
-  more?: boolean;
-  error?: ErrorBody;
-};
-export type FolderLine = {
-  keys?: { key: string; bytes?: string; masked?: boolean; leased?: boolean }[];
-  revision?: number;
-  error?: ErrorBody;
-};
-export type Value = {
-  key: string;
-  created: number;
-  modified: number;
-  writes: number;
-  lease?: string;
-  size: number;
-  format: string;
-  apiVersion?: string;
-  kind?: string;
-  text?: string;
-  bytes?: string;
-  rawFields?: boolean;
-  masked?: boolean;
-  revealed?: boolean;
-  note?: string;
-  refusal?: string;
-  editCommand?: string;
-  revealToEdit?: boolean;
-  // lastRevision is the last revision at which a deleted key existed. fetchLatestValue sets it, not the server.
+export type Value = wire.Value & {
+  // lastRevision is the last revision at which a deleted key existed. fetchLatestValue sets it.
   lastRevision?: number;
 };
-export type History = { values: Value[]; compacted?: boolean; more?: boolean };
-export type Change = { key: string; modified: number; created?: boolean; deleted?: boolean; more?: number };
-export type ActiveMember = { member: string; revision: number; away?: string };
-export type Lease = { id: string; seconds: number; granted: number; keys: string[]; more?: number; error?: ErrorBody };
-export type Edit = { key: string; modified?: number; text?: string; bytes?: string; lease?: string; seconds?: number };
-export type Preview = { before: string; after: string };
-export type Move = { key: string; modified: number; name: string };
-export type WriteResult = { revision: number };
-
-type ErrorBody = { code: string; message: string; present?: Value; last?: number; continueAt?: number };
 
 // ApiError is a failed request. Its message describes the problem and the remedy to the user.
 export class ApiError extends Error {
@@ -124,7 +67,7 @@ async function request(url: string, options?: RequestInit) {
   const response = await fetch(url, options);
   if (response.ok) return response;
   const text = await response.text();
-  let body: Partial<ErrorBody>;
+  let body: Partial<wire.ErrorBody>;
   try {
     body = JSON.parse(text);
   } catch {
@@ -166,11 +109,7 @@ export const postLines = async <T>(path: string, lines: unknown[], signal?: Abor
 
 // streamLines yields the lines of a newline-delimited JSON response as they arrive. Leaving the loop aborts the
 // request.
-export async function* streamLines<T extends { error?: ErrorBody }>(
-  path: string,
-  query: Query,
-  signal: AbortSignal,
-): AsyncGenerator<T> {
+export async function* streamLines<T>(path: string, query: Query, signal: AbortSignal): AsyncGenerator<T> {
   for await (const text of streamText(path, query, signal)) yield throwIfError(JSON.parse(text));
 }
 
@@ -206,7 +145,7 @@ async function* streamText(path: string, query: Query, signal: AbortSignal) {
   }
 }
 
-function throwIfError<T extends { error?: ErrorBody }>(line: T): T {
+function throwIfError<T extends { error?: wire.ErrorBody }>(line: T): T {
   if (line.error) throw new ApiError(line.error.code, line.error.message, line.error.present);
   return line;
 }
@@ -214,7 +153,7 @@ function throwIfError<T extends { error?: ErrorBody }>(line: T): T {
 const knownTargets = signal<Target[]>([]);
 
 export async function fetchTargets(signal: AbortSignal) {
-  const list = await getJson<TargetList>('targets', {}, signal);
+  const list = await getJson<wire.TargetList>('targets', {}, signal);
   knownTargets.value = list.targets;
   return list;
 }
@@ -226,7 +165,7 @@ export function findTarget(id = ''): Target | undefined {
   if (!of || !revision) return of;
   return {
     id,
-    title: `${of.title} at revision ${revision}`,
+    title: `${(of.archive && of.login?.clusterTitle) || of.title} at revision ${revision}`,
     start: of.start,
     reveals: of.reveals,
     readOnly: `These are the keys as of revision ${revision}. They cannot be changed.`,
@@ -272,8 +211,8 @@ export async function fetchHistory(
   revision: number | undefined,
   reveal: boolean,
   signal: AbortSignal,
-): Promise<History> {
-  const history = await getJson<History>(
+): Promise<wire.History> {
+  const history = await getJson<wire.History>(
     targetPath(target, 'history'),
     { key: toBase64(key), revision, reveal },
     signal,

@@ -1,20 +1,15 @@
-// Queries to the archive of a cluster. The types are those of internal/backup/query.
+// Queries to the archive of a cluster.
 
 import { getJson, type Target, targetPath } from './api';
+import type { QueryActivity, QueryBin, QueryChangeTime, QueryEvent } from './apitypes';
 import { useRequest } from './request';
 
-export type TimeBin = { puts: number; deletes: number; after?: number; last?: number };
-export type ArchiveEvent = { kind: 'backup' | 'fork' | 'gap'; from: string; to: string; name?: string };
-export type Activity = {
-  from: string;
-  to: string;
-  // An empty archive has no bins, and no times.
-  bins?: TimeBin[];
-  events?: ArchiveEvent[];
-  end: string;
-  lastRevision: number;
-};
-export type ChangeTime = { time?: string; precision?: 'before' | 'after' };
+export type TimeBin = QueryBin;
+export type ChangeTime = QueryChangeTime;
+export type ArchiveEvent = QueryEvent & Period;
+// An empty archive has no bins. Only then does it lack the times.
+export type Activity = Omit<QueryActivity, 'events'> & Period & { end: string; events?: ArchiveEvent[] };
+type Period = { from: string; to: string };
 // Interval is in milliseconds since 1970. A missing end is that of the archive.
 export type Interval = { from?: number; to?: number };
 

@@ -1,10 +1,11 @@
 // Summaries of a list of changes for the History screen.
 
-// Change is history.Change. Its keys are base64.
-export type Change = { revision: number; deleted?: boolean; keys: number; firstKey: string; lastKey?: string };
+import type { HistoryChange as Change } from './apitypes';
+
+export type { Change };
 
 // Bin counts the keys that were written and deleted in the revisions from first to last. before is the revision that
-// precedes its largest deletion, or else the bin.
+// precedes its largest deletion, or else the bin. That deletion may be a part of a longer one.
 export type Bin = { first: number; last: number; puts: number; deletes: number; before: number };
 
 // toBins divides the revisions from first to last into at most count bins of equal width.
@@ -13,15 +14,20 @@ export function toBins(changes: Change[], first: number, last: number, count: nu
   const bins: Bin[] = [];
   for (let start = first; start <= last; start += width)
     bins.push({ first: start, last: Math.min(last, start + width - 1), puts: 0, deletes: 0, before: start - 1 });
-  const largestDeletions = new Map<Bin, number>();
-  for (const { revision, deleted, keys } of changes) {
-    const bin = bins[Math.floor((revision - first) / width)];
+  const largestDeletions = new Map<Bin, Change[]>();
+  for (const change of changes) {
+    const bin = bins[Math.floor((change.revision - first) / width)];
     if (!bin) continue;
-    bin[deleted ? 'deletes' : 'puts'] += keys;
-    if (!deleted || keys < (largestDeletions.get(bin) ?? 0)) continue;
-    largestDeletions.set(bin, keys);
-    bin.before = revision - 1;
+    bin[change.deleted ? 'deletes' : 'puts'] += change.keys;
+    if (!change.deleted) continue;
+
+    const largest = largestDeletions.get(bin);
+    if (!largest || change.keys > largest[0].keys) largestDeletions.set(bin, [change]);
+    else if (change.keys === largest[0].keys) largest.push(change);
   }
+
+  // Of equal deletions, the first and the last are the most likely to be routine ones.
+  for (const [bin, largest] of largestDeletions) bin.before = largest[largest.length >> 1].revision - 1;
   return bins;
 }
 

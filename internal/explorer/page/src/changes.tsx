@@ -2,27 +2,23 @@
 
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { type ApiError, pastID, streamLines, type Target, targetPath, toApiError } from './api';
+import type { HistoryChange, QueryChanges } from './apitypes';
 import { formatChangeTime, useTimes } from './archive';
 import { Bars, findScale, Legend } from './axis';
-import { type Bin, type Change, findLargestDeletions, toBins } from './changebins';
+import { type Bin, findLargestDeletions, toBins } from './changebins';
 import { ErrorPanel, formatCount, Loading, Message, PrefixForm } from './components';
+import { findMomentBefore } from './deletion';
 import { formatKey, fromBase64, type Key, toBase64 } from './keys';
+import { interruption } from './monitor';
+import { position } from './position';
 import { href, navigate, type Route } from './route';
 import { TimeAxis } from './timeaxis';
 import { formatWriter, UnknownWriters, useWriters } from './writers';
 
-type ChangesLine = {
-  changes?: Change[];
-  first: number;
-  last: number;
-  oldest?: number;
-  beforeFork?: boolean;
-  error?: ApiError;
-};
 // Search holds all changes in the revisions from first to last, except for those that the notes name. The revisions up
 // to archivedUntil come from the archive.
 type Search = {
-  changes: Change[];
+  changes: HistoryChange[];
   notes: string[];
   first?: number;
   last?: number;
@@ -35,18 +31,34 @@ type Scope = { target: Target; prefix: Key };
 export function ChangesScreen({ target, route }: { target: Target; route: Route }) {
   const prefix = route.folder ?? '';
   const [attempt, setAttempt] = useState(0);
+  // The members serve a new timeline a moment before the cluster's status has it, and the archive goes by the status.
+  const isReplacingData = !!interruption.value?.kind;
   return (
     <section class="pane wide timeline" aria-label="History">
-      <h1 tabIndex={-1}>History</h1>
+      <div class="bar">
+        <h1 tabIndex={-1}>History</h1>
+        {!target.snapshot && <CurrentTimeline />}
+      </div>
       <PrefixForm route={route} label="Show" onRepeat={() => setAttempt(attempt + 1)} />
-      <Changes key={`${attempt} ${prefix}`} {...{ target, prefix }} onRetry={() => setAttempt(attempt + 1)} />
+      <Changes
+        key={`${attempt} ${isReplacingData} ${prefix}`}
+        {...{ target, prefix }}
+        onRetry={() => setAttempt(attempt + 1)}
+      />
     </section>
   );
 }
 
+function CurrentTimeline() {
+  return position.value ? <span class="quiet">Timeline {position.value.timeline}</span> : null;
+}
+
+const discardedNote =
+  'A restore has discarded the marked changes. To bring back what one of them wrote, use Compare after.';
+
 const isComplete = ({ first = 1, oldest = 0 }: Search) => oldest > 0 && first - 1 <= oldest;
 
-function addLine(old: Search, { changes = [], first, last, oldest, beforeFork }: ChangesLine): Search {
+function addLine(old: Search, { changes = [], first, last, oldest, beforeFork }: QueryChanges): Search {
   const requested = old.first ? old.first - 1 : last;
   const note = beforeFork
     ? `The cluster was restored between the revisions ${last} and ${requested}. The archive has no changes between them.`
@@ -65,7 +77,7 @@ function useSearch({ target, prefix }: Scope) {
     let found: Search = { ...search, failure: undefined };
     const read = async (endpoint: string) => {
       const query = { prefix: toBase64(prefix), revision: found.first && found.first - 1 };
-      for await (const line of streamLines<ChangesLine>(targetPath(target.id, endpoint), query, controller.signal)) {
+      for await (const line of streamLines<QueryChanges>(targetPath(target.id, endpoint), query, controller.signal)) {
         found = addLine(found, line);
         setSearch(found);
       }
@@ -99,13 +111,14 @@ function describeSearch(search: Search, isRunning: boolean) {
 function Changes({ onRetry, ...scope }: Scope & { onRetry: () => void }) {
   const { search, isRunning, resume } = useSearch(scope);
   const { changes, notes, first = 1, last = 0, failure } = search;
-  const deletions = useMemo(() => findLargestDeletions(changes), [changes]);
+  const deletions = useMemo(() => findLargestDeletions(changes.filter(({ discarded }) => !discarded)), [changes]);
+  const allNotes = changes.some(({ discarded }) => discarded) ? [...notes, discardedNote] : notes;
   const axis = changes.length > 0 && <Axis {...scope} {...{ changes, first, last }} />;
   return (
     <>
       {scope.target.archive && (
         <TimeAxis
-          target={scope.target}
+          {...scope}
           fallback={axis}
           onRetry={onRetry}
           onOpen={(revision) => navigate(pastRoute(scope, revision))}
@@ -120,7 +133,7 @@ function Changes({ onRetry, ...scope }: Scope & { onRetry: () => void }) {
         )}
         <RevisionForm {...scope} />
       </div>
-      {notes.length > 0 && <p class="note">{notes.join(' ')}</p>}
+      {allNotes.length > 0 && <p class="note">{allNotes.join(' ')}</p>}
       {failure &&
         !isRunning &&
         (failure.code === 'refused' ? (
@@ -167,11 +180,13 @@ function RevisionForm(scope: Scope) {
 const binCount = 96;
 
 // Axis repeats the tables as a picture, so it is hidden from screen readers and from the keyboard.
-function Axis({ changes, first, last, ...scope }: Scope & { changes: Change[]; first: number; last: number }) {
+function Axis({ changes, first, last, ...scope }: Scope & { changes: HistoryChange[]; first: number; last: number }) {
   const bins = useMemo(() => toBins(changes, first, last, binCount), [changes, first, last]);
   const scale = findScale(bins);
   const describe = (bin: Bin) =>
     `Revisions ${bin.first} to ${bin.last}: ${formatCount(bin.puts, 'key')} written, ${bin.deletes.toLocaleString('en')} deleted`;
+  const open = async ({ deletes, before }: Bin) =>
+    navigate(pastRoute(scope, deletes ? await findMomentBefore(scope.target, scope.prefix, before) : before));
   return (
     <figure class="axis" aria-hidden="true">
       <figcaption>
@@ -180,9 +195,9 @@ function Axis({ changes, first, last, ...scope }: Scope & { changes: Change[]; f
       </figcaption>
       <div class="bins">
         {bins.map((bin) => (
-          <a key={bin.first} href={href(pastRoute(scope, bin.before))} title={describe(bin)} tabIndex={-1}>
+          <button key={bin.first} title={describe(bin)} tabIndex={-1} onClick={() => void open(bin)}>
             <Bars {...{ bin, scale }} />
-          </a>
+          </button>
         ))}
       </div>
       <div class="bar">
@@ -193,7 +208,7 @@ function Axis({ changes, first, last, ...scope }: Scope & { changes: Change[]; f
   );
 }
 
-function ChangeTable({ title, changes, ...scope }: Scope & { title: string; changes: Change[] }) {
+function ChangeTable({ title, changes, ...scope }: Scope & { title: string; changes: HistoryChange[] }) {
   const [limit, setLimit] = useState(50);
   const rows = changes.slice(0, limit);
   const revisions = rows.map(({ revision }) => revision);
@@ -221,8 +236,8 @@ function ChangeTable({ title, changes, ...scope }: Scope & { title: string; chan
           </tr>
         </thead>
         <tbody>
-          {rows.map(({ revision, deleted, keys, firstKey, lastKey }, i) => (
-            <tr key={`${revision} ${deleted}`}>
+          {rows.map(({ revision, deleted, discarded, keys, firstKey, lastKey }, i) => (
+            <tr key={`${revision} ${deleted}`} class={discarded ? 'discarded' : undefined}>
               <th>{revision}</th>
               {hasTimes && (
                 <td title={times.failure?.message}>
@@ -232,6 +247,7 @@ function ChangeTable({ title, changes, ...scope }: Scope & { title: string; chan
               )}
               <td class={deleted ? 'bad' : undefined}>
                 {formatCount(keys, 'key')} {deleted ? 'deleted' : 'written'}
+                {discarded && <mark>discarded</mark>}
               </td>
               <td>
                 <KeyName encoded={firstKey} />
@@ -245,6 +261,11 @@ function ChangeTable({ title, changes, ...scope }: Scope & { title: string; chan
               <td>
                 <a href={href(pastRoute(scope, revision - 1, false))}>Browse</a>{' '}
                 {!scope.target.snapshot && <a href={href(pastRoute(scope, revision - 1))}>Compare</a>}
+                {discarded && !deleted && (
+                  <div>
+                    <a href={href(pastRoute(scope, revision))}>Compare after</a>
+                  </div>
+                )}
               </td>
             </tr>
           ))}

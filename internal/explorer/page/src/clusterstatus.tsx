@@ -1,9 +1,10 @@
 // The parts of the page that come from Kubernetes.
 
+import type { Advice, ClusterOperation, ClusterProgress, Condition } from './apitypes';
 import { CopyButton, Message } from './components';
-import type { Advice, ClusterStatus, Condition, Operation, Progress } from './monitor';
+import type { KnownStatus } from './monitor';
 
-function CopyProgress({ progress: { percent, text } }: { progress: Progress }) {
+function CopyProgress({ progress: { percent, text } }: { progress: ClusterProgress }) {
   return (
     <label class="copy-progress">
       <progress value={percent} max={100} /> {text}
@@ -33,15 +34,16 @@ function AdviceList({ advice }: { advice?: Advice[] | null }) {
   );
 }
 
-function describeOperation({ kind, reason, stalled }: Operation) {
+function describeOperation({ kind, reason, stalled, quorumLost }: ClusterOperation) {
+  if (quorumLost) return `${stalled ? 'Action required' : 'Outage'}: ${reason}. Reads and writes fail.`;
   if (stalled) return kind ? `Action required: ${kind} is stalled (${reason})` : `Action required: ${reason}`;
   return kind ? `${kind} in progress` : `In progress: ${reason}`;
 }
 
-export function OperationBanner({ operation }: { operation: Operation }) {
-  const { kind, message, advice, stalled, noQuorum, progress } = operation;
+export function OperationBanner({ operation }: { operation: ClusterOperation }) {
+  const { kind, message, advice, stalled, noQuorum, quorumLost, progress } = operation;
   return (
-    <section class={stalled ? 'operation problem' : 'operation note'} aria-label="Operation">
+    <section class={stalled || quorumLost ? 'operation problem' : 'operation note'} aria-label="Operation">
       <strong role="status">{describeOperation(operation)}</strong>
       <p>
         <Message text={message} />
@@ -59,7 +61,7 @@ function conditionTone({ type, status }: Condition) {
 }
 
 // Conditions is collapsed while a banner summarizes them: most are false then, as expected.
-export function Conditions({ status: { conditions, advice, operation } }: { status: ClusterStatus }) {
+export function Conditions({ status: { conditions, advice, operation } }: { status: KnownStatus }) {
   if (!conditions) return null;
   return (
     <details class="records" open={!operation?.kind}>
@@ -82,7 +84,7 @@ export function Conditions({ status: { conditions, advice, operation } }: { stat
   );
 }
 
-export function Backups({ status: { backups, backupCount = 0 } }: { status: ClusterStatus }) {
+export function Backups({ status: { backups, backupCount = 0 } }: { status: KnownStatus }) {
   if (!backups) return null;
   return (
     <section class="records">

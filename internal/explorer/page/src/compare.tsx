@@ -2,30 +2,17 @@
 
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { type ApiError, findComparedCluster, streamLines, type Target, targetPath, toApiError } from './api';
+import type { CompareLine, Difference } from './apitypes';
 import { formatTime, useActivity } from './archive';
 import { Dialog, ErrorPanel, formatCount, Message, PrefixForm } from './components';
+import { EarlierDeletions } from './deletion';
 import { formatKey, fromBase64, type Key, toBase64 } from './keys';
 import { href, type Route } from './route';
+import type { PreviewedWrite } from './writes';
 import { WriteDiff, WriteSetReview } from './writeset';
 
-type State = 'deleted' | 'changed' | 'created';
-type Difference = { key: string; state: State; modified: number; leased?: boolean };
-type Counts = Partial<Record<State | 'unchanged', number>>;
-type CompareLine = {
-  differences?: Difference[];
-  counts: Counts;
-  revision?: number;
-  historyFrom?: number;
-  error?: ApiError;
-};
-type Progress = {
-  differences: Difference[];
-  counts: Counts;
-  revision?: number;
-  historyFrom?: number;
-  hasEnded?: boolean;
-  failure?: ApiError;
-};
+type State = Exclude<Difference['state'], 'unchanged'>;
+type Progress = CompareLine & { differences: Difference[]; hasEnded?: boolean; failure?: ApiError };
 type Sides = { snapshot: Target; cluster: Target };
 
 export function CompareScreen({ target: snapshot, route }: { target: Target; route: Route }) {
@@ -49,6 +36,7 @@ export function CompareScreen({ target: snapshot, route }: { target: Target; rou
         Compare with <a href={href({ target: cluster.id, folder: '' })}>{cluster.title}</a>
       </h1>
       <PrefixForm route={route} label="Compare" onRepeat={compareAgain} />
+      {snapshot.past && <EarlierDeletions {...{ cluster, prefix }} revision={snapshot.past.revision} />}
       <Comparison key={`${attempt} ${prefix}`} {...{ snapshot, cluster, prefix }} onApplied={compareAgain} />
     </section>
   );
@@ -60,12 +48,12 @@ function useComparison({ snapshot, cluster }: Sides, prefix: Key) {
   useEffect(() => {
     const query = { snapshot: snapshot.id, prefix: toBase64(prefix) };
     const read = async () => {
-      for await (const { differences = [], counts, revision, historyFrom } of streamLines<CompareLine>(
+      for await (const { differences = [], ...line } of streamLines<CompareLine>(
         targetPath(cluster.id, 'compare'),
         query,
         controller.signal,
       ))
-        setProgress((old) => ({ counts, revision, historyFrom, differences: old.differences.concat(differences) }));
+        setProgress((old) => ({ ...line, differences: old.differences.concat(differences) }));
     };
     const end = (failure?: ApiError) => setProgress((old) => ({ ...old, hasEnded: true, failure }));
     read().then(
@@ -78,7 +66,10 @@ function useComparison({ snapshot, cluster }: Sides, prefix: Key) {
 }
 
 function Comparison({ prefix, onApplied, ...sides }: Sides & { prefix: Key; onApplied: () => void }) {
-  const { differences, counts, revision, historyFrom, hasEnded, failure, stop } = useComparison(sides, prefix);
+  const { differences, counts, revision, historyFrom, otherCluster, hasEnded, failure, stop } = useComparison(
+    sides,
+    prefix,
+  );
   const [selected, setSelected] = useState(new Set<Difference>());
   const [reviewed, setReviewed] = useState<Difference[]>();
   const select = (rows: Difference[], isSelected: boolean) =>
@@ -104,6 +95,13 @@ function Comparison({ prefix, onApplied, ...sides }: Sides & { prefix: Key; onAp
         </p>
         {!hasEnded && <button onClick={stop}>Stop</button>}
       </div>
+      {otherCluster && (
+        <p class="note warning">
+          <strong>This snapshot may be of another cluster.</strong> None of its members is a member of{' '}
+          {sides.cluster.title}. The same is true of a cluster's own snapshot after a restore, or after all members were
+          replaced. Check the source before you bring keys back.
+        </p>
+      )}
       {revision && sides.snapshot.snapshot && <NewerSources {...sides} {...{ prefix, historyFrom }} />}
       {revision && !differences.length && (
         <p class="note">
@@ -197,22 +195,19 @@ function Group({ snapshot, cluster, state, count, rows, selected, select }: Grou
   const [limit, setLimit] = useState(200);
   const [expanded, setExpanded] = useState<Difference>();
   const canSelect = state !== 'created' && !cluster.readOnly;
-  // A key with a lease is often a lock or a registration, so it has to be selected individually.
-  const permanent = rows.filter(({ leased }) => !leased);
   return (
     <details class={`effect ${effectClasses[state]}`} open>
       <summary>
         {formatCount(count, 'key')} {state} since {nameSource(snapshot)}
       </summary>
-      {canSelect && permanent.length > 1 && (
+      {canSelect && rows.length > 1 && (
         <label class="choice">
           <input
             type="checkbox"
-            checked={permanent.every((row) => selected.has(row))}
-            onChange={({ currentTarget: { checked } }) => select(checked ? permanent : rows, checked)}
+            checked={rows.every((row) => selected.has(row))}
+            onChange={({ currentTarget: { checked } }) => select(rows, checked)}
           />
-          Select {formatCount(permanent.length, 'key')}
-          {permanent.length < rows.length && ' without a lease'}
+          Select {formatCount(rows.length, 'key')}
         </label>
       )}
       <ul>
@@ -272,7 +267,8 @@ function Group({ snapshot, cluster, state, count, rows, selected, select }: Grou
       </ul>
       {count > rows.length && (
         <p class="note">
-          Only the first {formatCount(rows.length, 'key')} are listed. Compare a longer prefix to see the others.
+          Only the first {formatCount(rows.length, 'key')} are listed. Compare a longer prefix to see the others, or use{' '}
+          <code>kubectl quorate revert</code>.
         </p>
       )}
     </details>
@@ -286,17 +282,28 @@ function RecoveryDialog({
   onApplied,
   onCancel,
 }: Sides & { rows: Difference[]; onApplied: () => void; onCancel: () => void }) {
-  const writes = useMemo(() => rows.map(({ key, modified }) => ({ key, modified, source: snapshot.id })), [rows]);
-  const leased = rows.filter((row) => row.leased).length;
+  const [includeExpired, setIncludeExpired] = useState(false);
+  const writes = useMemo(
+    () => rows.map(({ key, modified }) => ({ key, modified, source: snapshot.id, includeExpired })),
+    [rows, includeExpired],
+  );
+
+  const renderOptions = (previewed: PreviewedWrite[]) =>
+    (includeExpired || previewed.some(({ effect }) => effect === 'expired')) && (
+      <label class="choice">
+        <input type="checkbox" checked={includeExpired} onChange={() => setIncludeExpired(!includeExpired)} />
+        Also write the keys whose lease has ended. A deleted one then never expires, so take care with locks.
+      </label>
+    );
+
   return (
     <Dialog title={`Bring keys back to ${cluster.title}`} onClose={onCancel}>
-      {leased > 0 && (
-        <p class="note warning">
-          <strong>{formatCount(leased, 'key')} with a lease:</strong> a deleted key comes back without its lease, and
-          never expires. An existing key keeps its current lease.
-        </p>
-      )}
-      <WriteSetReview target={cluster} verb="Bring back" {...{ writes, onApplied, onCancel }} />
+      <WriteSetReview
+        target={cluster}
+        verb="Bring back"
+        skipChanged
+        {...{ writes, renderOptions, onApplied, onCancel }}
+      />
     </Dialog>
   );
 }

@@ -66,6 +66,8 @@ const errorTitles: Record<string, string> = {
   refused: 'Refused',
   full: 'The database is full',
   unavailable: 'No answer',
+  hibernated: 'The cluster is hibernated',
+  deleted: 'The cluster was deleted',
   invalid: 'Invalid request',
   archive: 'The archive cannot be read',
   busy: 'Too many requests',

@@ -1,31 +1,45 @@
-// Unsaved edits. They survive navigation to other keys, but are never written to disk, because they may contain
-// secrets.
+// Unsaved texts. They survive navigation, but are never written to disk, because they may contain secrets. Only typing
+// creates a draft.
 
 import { signal } from '@preact/signals';
 import type { Value } from './api';
 import type { Key } from './keys';
 
-export type Draft = {
-  // original is the value that is being edited. It is absent for a new key.
-  original?: Value;
+// An EditDraft belongs to the key that it changes.
+export type EditDraft = {
+  // original is the value that the text replaces.
+  original: Value;
   text: string;
-  // bytes takes precedence over text when an old value is restored.
-  bytes?: string;
+  // overwrites is true if the user has chosen this text over a conflicting write.
+  overwrites?: boolean;
 };
 
-const drafts = signal(new Map<string, Draft>());
+// A NewKeyDraft has the fields of the form, and belongs to the folder in which that was opened.
+export type NewKeyDraft = { name: string; text: string; lease: string; seconds: string };
 
-const draftId = (target: string, key: Key) => `${target} ${key}`;
+class Drafts<T extends { text: string }> {
+  private readonly drafts = signal(new Map<string, T>());
 
-export const getDraft = (target: string, key: Key) => drafts.value.get(draftId(target, key));
+  get(target: string, path: Key) {
+    return this.drafts.value.get(`${target} ${path}`);
+  }
 
-export function storeDraft(target: string, key: Key, draft?: Draft) {
-  const updated = new Map(drafts.peek());
-  if (draft) updated.set(draftId(target, key), draft);
-  else updated.delete(draftId(target, key));
-  drafts.value = updated;
+  // set removes the draft if there is no new one.
+  set(target: string, path: Key, draft?: T) {
+    const updated = new Map(this.drafts.peek());
+    if (draft) updated.set(`${target} ${path}`, draft);
+    else updated.delete(`${target} ${path}`);
+    this.drafts.value = updated;
+  }
+
+  get hasText() {
+    return [...this.drafts.peek().values()].some(({ text }) => text);
+  }
 }
 
+export const editDrafts = new Drafts<EditDraft>();
+export const newKeyDrafts = new Drafts<NewKeyDraft>();
+
 addEventListener('beforeunload', (event) => {
-  if (drafts.peek().size) event.preventDefault();
+  if (editDrafts.hasText || newKeyDrafts.hasText) event.preventDefault();
 });

@@ -23,7 +23,8 @@ import {
   lineNumbers,
 } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
-import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { keepLineEnds, readText, replaceText } from './lineends';
 
 const nonce = document.querySelector<HTMLMetaElement>('meta[name=nonce]')!.content;
 
@@ -67,7 +68,7 @@ const theme = EditorView.theme({
   '.cm-collapsedLines': { background: 'var(--side)', color: 'var(--muted)', fontFamily: 'system-ui, sans-serif' },
 });
 
-// Only a line feed separates lines, so that carriage returns in a value are preserved.
+// Only a line feed separates lines, so that a viewer and a diff show each carriage return.
 const baseExtensions = [
   EditorView.cspNonce.of(nonce),
   theme,
@@ -159,8 +160,10 @@ export function Editor({
 }) {
   const callbacks = useRef({ change: onChange, done: onSubmit });
   callbacks.current = { change: onChange, done: onSubmit };
+  const [initial] = useState(() => keepLineEnds(text));
   const { box: container, view } = useEditorView(
     () => [
+      initial.extension,
       history(),
       drawSelection(),
       highlightActiveLine(),
@@ -178,10 +181,10 @@ export function Editor({
         ...historyKeymap,
       ]),
       EditorView.updateListener.of((update) => {
-        if (update.docChanged) callbacks.current.change(update.state.doc.toString());
+        if (update.docChanged) callbacks.current.change(readText(update.state));
       }),
     ],
-    text,
+    initial.doc,
     label,
     language,
     [],
@@ -191,11 +194,14 @@ export function Editor({
   }, []);
   // Adopt a text that was not typed, such as a formatted one. A deferred effect could undo a later keystroke.
   useLayoutEffect(() => {
-    const doc = view.current?.state.doc;
-    if (doc && doc.toString() !== text) view.current!.dispatch({ changes: { from: 0, to: doc.length, insert: text } });
+    const state = view.current?.state;
+    if (state && readText(state) !== text) view.current!.dispatch(replaceText(state, text));
   }, [text]);
   return <div class="code" ref={container} />;
 }
+
+// CodeMirror marks control characters only on the new side of a diff, so each CRLF would seem to be new.
+const showCarriageReturns = (text: string) => text.replaceAll('\r', '␍');
 
 // DiffViewer shows a unified diff.
 export function DiffViewer({
@@ -213,14 +219,14 @@ export function DiffViewer({
     () => [
       readOnly,
       unifiedMergeView({
-        original: Lines.of(before.split('\n')),
+        original: Lines.of(showCarriageReturns(before).split('\n')),
         mergeControls: false,
         highlightChanges: true,
         syntaxHighlightDeletions: true,
         collapseUnchanged: { margin: 3, minSize: 6 },
       }),
     ],
-    after,
+    showCarriageReturns(after),
     label,
     language,
     [before, after],

@@ -9,24 +9,26 @@ import { FolderTable } from './foldertable';
 import { formatKey } from './keys';
 import { href, navigate, type Route } from './route';
 import { CompareLink, SnapshotFacts } from './snapshot';
-import { recentChanges, watchState } from './watch';
+import { batchedChanges, watchState } from './watch';
 
 export function FolderScreen({ target, route }: { target: Target; route: Route }) {
   const folder = route.folder ?? '';
   const [isExpanded, setExpanded] = useState(false);
+  const isProtected = target.protectedPrefixes?.some((prefix) => folder.startsWith(prefix));
+  const isWritable = !target.readOnly && !isProtected;
   return (
     <section class="pane" aria-label="Folder">
       <header>
         <Breadcrumbs route={route} path={folder} />
         <div class="buttons">
           <CompareLink target={target} prefix={folder} />
-          {!target.readOnly && (
+          {isWritable && (
             <a class="button" href={href({ target: route.target, screen: 'new', folder })}>
               New key
             </a>
           )}
           {folder && <button onClick={() => searchBelow(route)}>Search below</button>}
-          <FolderActions key={`${target.id} ${folder}`} target={target} folder={folder} />
+          <FolderActions key={`${target.id} ${folder}`} target={target} folder={folder} isWritable={isWritable} />
         </div>
       </header>
       {target.readOnly && (
@@ -39,6 +41,7 @@ export function FolderScreen({ target, route }: { target: Target; route: Route }
           )}
         </p>
       )}
+      {isProtected && !target.readOnly && <p class="note">Kubernetes manages these keys. Change them with kubectl.</p>}
       {target.snapshot && <SnapshotFacts snapshot={target.snapshot} />}
       {!isExpanded && <FolderTable target={target} route={route} />}
       {!target.snapshot && !target.past && (
@@ -55,6 +58,9 @@ function searchBelow(route: Route) {
   document.getElementById('find')?.focus();
 }
 
+// toLocaleTimeString would be too slow: it sets up a format for each row.
+const timeFormat = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
+
 const watchStateLabels = { connecting: 'Connecting…', live: 'Live', paused: 'Paused', stopped: 'Not live' };
 
 function ChangeList({ route, folder, children }: { route: Route; folder: string; children: ComponentChildren }) {
@@ -67,16 +73,16 @@ function ChangeList({ route, folder, children }: { route: Route; folder: string;
         </span>
         {children}
       </div>
-      {!recentChanges.value.length && (
+      {!batchedChanges.value.length && (
         <p class="state">
           Writes and deletions below {folder ? <code>{formatKey(folder)}</code> : 'any folder'} appear here as they
           happen.
         </p>
       )}
       <ol aria-label="Changes, the newest first">
-        {recentChanges.value.map(({ key, verb, deleted, modified, time, more }) => (
+        {batchedChanges.value.map(({ key, verb, deleted, modified, time, more }) => (
           <li key={`${modified} ${key}`}>
-            <time>{time.toLocaleTimeString('en-GB')}</time>
+            <time>{timeFormat.format(time)}</time>
             <span class={`verb ${verb}`}>{verb}</span>
             <a href={href({ target: route.target, key, revision: deleted ? modified - 1 : undefined })}>
               <bdi>{formatKey(key.slice(folder.length))}</bdi>

@@ -4,18 +4,25 @@ import { encodeEntry, encodeExport, parseImport } from './exportfile';
 import { findBrokenJson, formatText, guessLanguage } from './format';
 import { toBatches } from './writes';
 
-const parse = (text: string) => parseImport(new TextEncoder().encode(text));
-
 function importError(text: string) {
   try {
-    parse(text);
+    parseImport(text);
   } catch (reason) {
     return (reason as Error).message;
   }
 }
 
 export function testFolders(assertEqual: (description: string, got: unknown, want: unknown) => void) {
-  const entries = ['', '\0', '\xff', '\xef\xbb\xbfa', '\xed\xa0\x80', '\xc3\xa4\r\n"\\'].map((value) => ({
+  const entries = [
+    '',
+    '\0',
+    '\xff',
+    '\xef\xbb\xbfa',
+    '\xed\xa0\x80',
+    '\xef\xbf\xbd',
+    '[[[[[[[[[[[\\',
+    '\xc3\xa4\r\n"\\',
+  ].map((value) => ({
     key: `a/b/${value}`,
     value,
   }));
@@ -23,16 +30,24 @@ export function testFolders(assertEqual: (description: string, got: unknown, wan
     ...entries.map(({ key, value }) => encodeEntry(key, value)),
     encodeEntry('a/secret'),
   ]);
-  assertEqual('an export keeps all bytes', parse(file), { prefix: 'a/', entries, masked: 1 });
-  assertEqual('etcdctl', parse('{"kvs":[{"key":"YS9i"}]}'), {
+  assertEqual('an export keeps all bytes', parseImport(file), { prefix: 'a/', entries, masked: 1, oversized: [] });
+  assertEqual('etcdctl', parseImport('{"kvs":[{"key":"YS9i"}]}'), {
     prefix: 'a/',
     entries: [{ key: 'a/b', value: '' }],
     masked: 0,
+    oversized: [],
   });
+  const parseEntries = (...lines: string[]) => parseImport(encodeExport('', 7, lines));
+  assertEqual('an export marks leases', parseEntries(encodeEntry('a', '', true)).entries[0].leased, true);
+  assertEqual('an oversized value', parseEntries(encodeEntry('a', 'v'.repeat(3 << 20))).oversized, ['a']);
+  assertEqual('a damaged character', parseEntries('{"key":"a","value":"\ufffd"}').damagedLine, 2);
   for (const [text, want] of [
     [file.slice(0, -3), 'incomplete'],
     ['', 'incomplete'],
     ['null', 'no list'],
+    ['['.repeat(11) + ']'.repeat(11), 'nested too deeply'],
+    [`[${'[],'.repeat(1e6)}0]`, 'too many fields'],
+    ['{"keys":[{"key":"a","value":"\\ud83d"}]}', 'surrogate'],
     ['[]', 'no list'],
     ['{"keys":[null]}', 'Entry 1 needs either "key"'],
     ['{"keys":[{"key":"a"}]}', 'Entry 1 needs either "value"'],

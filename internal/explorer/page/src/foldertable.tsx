@@ -2,16 +2,12 @@
 
 import { useEffect, useMemo } from 'preact/hooks';
 import { getJson, type Target, targetPath } from './api';
+import type { KubevalueSummary, SizedRow, Sizes } from './apitypes';
 import { formatSize, isExplained, Loading, Message } from './components';
 import { formatKey, fromBase64, type Key, parentFolder, toBase64 } from './keys';
 import { useRequest } from './request';
 import { href, type Route } from './route';
-import { activeMember, recentChanges, watchFailure, watchGeneration } from './watch';
-
-// These types mirror internal/explorer/sizes.go.
-type Summary = { label?: string; text?: string; masked?: boolean };
-type SizedRow = { name: string; folder?: boolean; keys: number; bytes: number; partial?: boolean; preview?: Summary };
-type Sizes = { rows: SizedRow[]; next?: string; revision: number; cheap?: boolean };
+import { activeMember, batchedChanges, watchFailure, watchGeneration } from './watch';
 
 const maxSkippedFolders = 3;
 const maxNameBytes = 200;
@@ -36,7 +32,7 @@ function useSizes(target: string, folder: Key, from: Key) {
   const { result, failure, reload } = request;
   // The watch does not report the changes before its start.
   const watchStart = useMemo(() => activeMember.peek()?.revision ?? 0, [watchGeneration.value]);
-  const isStale = !!result && Math.max(watchStart, recentChanges.value[0]?.modified ?? 0) > result.revision;
+  const isStale = !!result && Math.max(watchStart, batchedChanges.value[0]?.modified ?? 0) > result.revision;
   useEffect(() => {
     if (!isStale || !result.cheap) return;
     const timer = setTimeout(reload, refreshMilliseconds);
@@ -105,7 +101,7 @@ function moveFocus(event: KeyboardEvent) {
   links[next]?.focus();
 }
 
-function ValuePreview({ preview }: { preview?: Summary }) {
+function ValuePreview({ preview }: { preview?: KubevalueSummary }) {
   if (!preview) return <small>No preview. Open the key.</small>;
   const { label, text, masked } = preview;
   return (

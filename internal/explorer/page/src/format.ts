@@ -8,7 +8,7 @@ const maxYamlLength = 64 << 10;
 const maxFormattedLength = 8 << 20;
 
 // findJsonError returns the parser's message if text is not valid JSON.
-function findJsonError(text: string) {
+export function findJsonError(text: string) {
   try {
     JSON.parse(text);
   } catch (reason) {
@@ -34,13 +34,16 @@ export function guessLanguage(text: string): Language {
 export const findBrokenJson = (text: string, replacesJson: boolean) =>
   replacesJson || guessLanguage(text) === 'json' ? findJsonError(text) : undefined;
 
+// jsonTokens matches the tokens of valid JSON. An empty object or array is one token.
+export const jsonTokens = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s{}[\],:]+/g;
+
 // formatJson changes only white space. JSON.stringify would round long numbers, reorder fields and drop duplicates.
 function formatJson(text: string) {
   if (findJsonError(text)) return text;
   let formatted = '';
   let depth = 0;
   const newLine = () => `\n${'  '.repeat(depth)}`;
-  for (const [token] of text.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s{}[\],:]+/g)) {
+  for (const [token] of text.matchAll(jsonTokens)) {
     if (token === '{' || token === '[') depth++;
     if (token === '}' || token === ']') {
       depth--;

@@ -4,6 +4,7 @@ import { useMemo, useState } from 'preact/hooks';
 import type { Value } from './api';
 import { TextViewer } from './editor';
 import { formatText, guessLanguage } from './format';
+import { withLineEndsOf } from './lineends';
 import { notify } from './notification';
 import { detectLanguage } from './text';
 
@@ -30,7 +31,7 @@ export function FormatButton({ text, onChange }: { text: string; onChange: (text
   const language = guessLanguage(text);
   if (language === 'plain') return null;
   const format = () => {
-    const formatted = formatText(text, language);
+    const formatted = withLineEndsOf(text, formatText(text, language));
     if (formatted === text) notify('The text is already formatted, or cannot be parsed.');
     else onChange(formatted);
   };

@@ -1,11 +1,11 @@
 // The Revisions tab of a key: the past values of a key, and the diff of each write.
 
-import { fetchHistory, type Target, type Value } from './api';
+import type { Target, Value } from './api';
+import { bringBackRoute, canBringBack } from './bringback';
 import { ErrorPanel, formatSize, Loading } from './components';
 import { DiffViewer } from './editor';
 import { type Key, toBase64 } from './keys';
-import { useRequest } from './request';
-import { startRestore } from './restore';
+import { useRevisions } from './revisions';
 import { href, navigate, type Route } from './route';
 import { detectLanguage, toDiffTexts } from './text';
 import { UnknownWriters, useWriters, WriterLines } from './writers';
@@ -13,10 +13,7 @@ import { UnknownWriters, useWriters, WriterLines } from './writers';
 type HistoryTabProps = { target: Target; route: Route; keyName: Key; value: Value; reveal: boolean };
 
 export function HistoryTab({ target, route, keyName, value, reveal }: HistoryTabProps) {
-  const { result, failure, reload } = useRequest(
-    (signal) => fetchHistory(route.target, keyName, value.lastRevision, reveal, signal),
-    [route.target, keyName, value.lastRevision, reveal, value.modified],
-  );
+  const { result, failure, reload, loadOlder } = useRevisions(route, keyName, value, reveal);
   const deletion = value.lastRevision ? [value.lastRevision + 1] : [];
   const revisions = result ? [...deletion, ...result.values.map(({ modified }) => modified)] : [];
   const writers = useWriters(target, { key: toBase64(keyName) }, revisions);
@@ -34,6 +31,11 @@ export function HistoryTab({ target, route, keyName, value, reveal }: HistoryTab
   const baseline = olderValues.find(({ modified }) => modified === route.before) ?? olderValues.at(0);
   // Above a writer, "deleted since" would seem to name who has deleted the key.
   const lastLabel = writers ? 'last value' : 'deleted since';
+  const presentLabel = target.past || target.snapshot ? 'latest at that time' : 'current';
+  const newestLabel = value.lastRevision ? lastLabel : presentLabel;
+  // etcd may have compacted the revision of the write itself, but not the last one at which the value was current.
+  const successor = values[values.indexOf(selected) - 1];
+  const lastSeenAt = successor ? successor.modified - 1 : value.lastRevision;
   const revisionRoute = (revision: number, before?: number) => ({
     target: route.target,
     key: keyName,
@@ -55,15 +57,7 @@ export function HistoryTab({ target, route, keyName, value, reveal }: HistoryTab
             <li key={version.modified}>
               <a href={href(revisionRoute(version.modified))} aria-current={version === selected ? 'true' : undefined}>
                 <strong>{version.modified}</strong>{' '}
-                <span>
-                  {i === 0
-                    ? value.lastRevision
-                      ? lastLabel
-                      : 'current'
-                    : version.writes === 1
-                      ? 'created'
-                      : `write ${version.writes}`}
-                </span>{' '}
+                <span>{i === 0 ? newestLabel : version.writes === 1 ? 'created' : `write ${version.writes}`}</span>{' '}
                 <small>{formatSize(version.size)}</small>
                 {writers && <WriterLines writer={writers.byRevision[version.modified]} />}
               </a>
@@ -71,11 +65,13 @@ export function HistoryTab({ target, route, keyName, value, reveal }: HistoryTab
           ))}
         </ol>
         <p class="state">
-          {compacted
-            ? 'etcd has compacted earlier revisions.'
-            : more
-              ? 'Older ones are not shown.'
-              : 'This is the full history since the key was created.'}
+          {more ? (
+            <button onClick={loadOlder}>Show older revisions</button>
+          ) : compacted ? (
+            'etcd has compacted earlier revisions.'
+          ) : (
+            'This is the full history since the key was created.'
+          )}
         </p>
         <UnknownWriters {...{ writers, revisions }} />
       </div>
@@ -101,10 +97,10 @@ export function HistoryTab({ target, route, keyName, value, reveal }: HistoryTab
               {compacted || more ? ': the previous revision is not available to compare.' : ' created the key.'}
             </p>
           )}
-          {canRestore(target.readOnly, selected, values[0], !!value.lastRevision) && (
-            <button onClick={() => void startRestore(route.target, keyName, selected)}>
+          {lastSeenAt && !value.protected && canBringBack(target, selected) && (
+            <a class="button" href={href(bringBackRoute(route.target, keyName, lastSeenAt))}>
               Bring {selected.modified} back…
-            </button>
+            </a>
           )}
         </div>
         <DiffViewer
@@ -116,6 +112,3 @@ export function HistoryTab({ target, route, keyName, value, reveal }: HistoryTab
     </section>
   );
 }
-
-const canRestore = (readOnly: string | undefined, version: Value, latest: Value, isDeleted: boolean) =>
-  !readOnly && !latest.refusal && (isDeleted || version !== latest) && version.bytes !== undefined;

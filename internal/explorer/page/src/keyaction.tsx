@@ -1,12 +1,14 @@
-// The dialog that duplicates, renames or deletes a key. Each request includes the revision that was read, so that
-// the server can detect conflicts.
+// The dialog that duplicates, renames or deletes a key. It shows the value that the key had when the dialog opened,
+// and its request applies only to that revision.
 
 import { useState } from 'preact/hooks';
-import { type ApiError, sendJson, targetPath, toApiError, type Value, type WriteResult } from './api';
-import { Dialog, ErrorPanel } from './components';
+import { type ApiError, sendJson, targetPath, toApiError, type Value } from './api';
+import type { WriteResult } from './apitypes';
+import { Dialog, ErrorPanel, formatSize } from './components';
 import { formatKey, type Key, parentFolder, parseKey, toBase64 } from './keys';
 import { notify } from './notification';
 import { navigate, type Route } from './route';
+import { displayText } from './text';
 
 export type KeyAction = 'copy' | 'rename' | 'delete';
 
@@ -16,11 +18,18 @@ const labels = {
   delete: { title: 'Delete this key?', button: 'Delete', done: 'Deleted.' },
 };
 
+// toExcerpt returns the start of a value: at most 6 lines and 400 characters.
+function toExcerpt(value: Value) {
+  const text = displayText(value).trimEnd();
+  const excerpt = text.slice(0, 400).split('\n', 6).join('\n');
+  return excerpt === text ? text : `${excerpt} …`;
+}
+
 export function KeyActionDialog({
   action,
   route,
   keyName,
-  value,
+  value: latestValue,
   onClose,
 }: {
   action: KeyAction;
@@ -31,7 +40,9 @@ export function KeyActionDialog({
 }) {
   const { target } = route;
   const { title, button, done } = labels[action];
-  const [name, setName] = useState(formatKey(keyName));
+  const [value] = useState(latestValue);
+  // Kubernetes manages only keys that start with a slash, so it does not manage a copy with this name.
+  const [name, setName] = useState(formatKey(value.protected ? `copy${keyName}` : keyName));
   const [failure, setFailure] = useState<ApiError>();
   const submit = async () => {
     const key = toBase64(keyName);
@@ -56,11 +67,14 @@ export function KeyActionDialog({
           void submit();
         }}
       >
-        {action === 'delete' ? (
-          <p>
-            <code>{formatKey(keyName)}</code>
-          </p>
-        ) : (
+        <p>
+          <code>{formatKey(keyName)}</code>
+        </p>
+        <p class="quiet">
+          Revision {value.modified}, {formatSize(value.size)}, {value.lease ? `lease ${value.lease}` : 'no lease'}
+        </p>
+        {value.size > 0 && <pre class="excerpt">{toExcerpt(value)}</pre>}
+        {action !== 'delete' && (
           <label>
             New name{' '}
             <input
@@ -79,7 +93,7 @@ export function KeyActionDialog({
             ? 'Its history stays until etcd compacts it: until then the value can be brought back.'
             : action === 'copy'
               ? 'The new key has the same value, and no lease.'
-              : 'Programs that look for the old name will not find it.'}
+              : 'The key keeps its value and its lease. Programs that look for the old name will not find it.'}
         </p>
         {failure && <ErrorPanel failure={failure} />}
         <div class="buttons">
@@ -89,7 +103,7 @@ export function KeyActionDialog({
           <button
             type="submit"
             class={action === 'delete' ? 'main danger' : 'main'}
-            disabled={action !== 'delete' && parseKey(name) === keyName}
+            disabled={failure?.code === 'conflict' || (action !== 'delete' && parseKey(name) === keyName)}
           >
             {button}
           </button>

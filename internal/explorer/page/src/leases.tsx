@@ -1,26 +1,34 @@
 // The screen that lists leases and their attached keys.
 
+import { formatAge, useAge } from './age';
 import { type Lease, streamLines, type Target, targetPath } from './api';
 import { ErrorPanel, formatCount, Loading } from './components';
 import { formatKey, fromBase64 } from './keys';
 import { useRequest } from './request';
 import { href } from './route';
 
+function ReadAge({ time }: { time: Date }) {
+  return <span class="quiet">Read {formatAge(useAge(time))}</span>;
+}
+
 export function LeasesScreen({ target: { id: target, snapshot } }: { target: Target }) {
   const { result, failure, reload } = useRequest(
     async (signal) => {
       const leases: Lease[] = [];
       for await (const lease of streamLines<Lease>(targetPath(target, 'leases'), {}, signal)) leases.push(lease);
-      return leases;
+      return { leases, time: new Date() };
     },
     [target],
   );
-  const leases = result ?? [];
+  const leases = result?.leases ?? [];
   return (
     <section class="pane wide" aria-label="Leases">
       <div class="bar">
         <h1 tabIndex={-1}>Leases</h1>
-        <button onClick={reload}>Refresh</button>
+        <div class="bar">
+          {result && !snapshot && <ReadAge time={result.time} />}
+          <button onClick={reload}>Refresh</button>
+        </div>
       </div>
       <p class="quiet">A lease expires after its TTL unless a client keeps it alive. etcd then deletes its keys.</p>
       {failure && <ErrorPanel failure={failure} />}

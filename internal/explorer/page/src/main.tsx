@@ -15,26 +15,27 @@ import { currentRoute, href, navigate, type Route } from './route';
 import { SearchBox, SearchResults } from './search';
 import { TargetsScreen } from './targets';
 import { ThemeSwitch } from './theme';
+import { timelineChanges } from './timeline';
 import { getTree } from './tree';
 import { TreeView } from './treeview';
 import { KeyScreen } from './value';
-import { findView, startRoute, ViewLinks } from './views';
+import { findTitle, findView, PermissionsNote, startRoute, ViewLinks } from './views';
 import { activeMember, memberName, startWatching } from './watch';
 
 function App() {
   const route = currentRoute.value;
   const { result, failure, reload } = useRequest(fetchTargets, []);
   const target = result && findTarget(route.target);
-  const Screen = (target && findView(target, route)?.Screen) ?? KeyBrowser;
+  const title = target && findTitle(target, route);
   useEffect(() => {
     const first = result?.targets.length === 1 ? result.targets[0] : result?.targets.find(({ snapshot }) => snapshot);
     if (first && !location.hash) navigate(startRoute(first), 'replace');
   }, [result]);
   useEffect(() => {
-    document.title = [formatKey(route.key ?? route.folder ?? ''), target?.title, 'Quorate explorer']
+    document.title = [formatKey(route.key ?? route.folder ?? ''), title, 'Quorate explorer']
       .filter(Boolean)
       .join(' – ');
-  }, [target?.title, route]);
+  }, [title, route]);
   // Restore the focus if the navigation removed the focused element.
   useEffect(() => {
     if (document.activeElement !== document.body) return;
@@ -42,7 +43,7 @@ function App() {
       candidate.focus({ preventScroll: true });
       if (document.activeElement === candidate) return;
     }
-  }, [route, result]);
+  }, [route, result, timelineChanges.value]);
   return (
     <>
       <header class="top">
@@ -55,7 +56,6 @@ function App() {
       <main>
         <Reloading />
         {interruption.value && <OperationBanner operation={interruption.value} />}
-        {target && Screen === KeyBrowser && <ConnectionProblem route={route} />}
         {failure ? (
           <ErrorPanel failure={failure}>
             <button onClick={reload}>Try again</button>
@@ -68,12 +68,8 @@ function App() {
           <p class="state">
             There is no cluster {route.target} here. <a href={href({ target: '' })}>Show all</a>
           </p>
-        ) : target.past?.of.archive ? (
-          <Moment key={target.id} id={target.id} past={target.past}>
-            <Screen target={target} route={route} />
-          </Moment>
         ) : (
-          <Screen key={target.id} target={target} route={route} />
+          <TargetScreen key={`${target.id} ${timelineChanges.value}`} target={target} route={route} />
         )}
       </main>
       <p class={notification.value ? 'notification' : 'hidden'} role="status">
@@ -83,27 +79,47 @@ function App() {
   );
 }
 
+// TargetScreen reads no key of a past revision before that is open.
+function TargetScreen({ target, route }: { target: Target; route: Route }) {
+  const Screen = findView(target, route)?.Screen ?? KeyBrowser;
+  const content = (
+    <>
+      <PermissionsNote target={target} route={route} />
+      <Screen target={target} route={route} />
+    </>
+  );
+  if (!target.past?.of.archive) return content;
+  return (
+    <Moment id={target.id} past={target.past}>
+      {content}
+    </Moment>
+  );
+}
+
 function KeyBrowser({ target, route }: { target: Target; route: Route }) {
   const isFolder = route.key === undefined && route.screen !== 'new';
   return (
-    <div class={isFolder ? 'keys at-folder' : 'keys at-key'}>
-      <div class="side">
-        <SearchBox route={route} />
-        {route.search ? (
-          <SearchResults route={route} text={route.search} />
+    <>
+      <ConnectionProblem route={route} />
+      <div class={isFolder ? 'keys at-folder' : 'keys at-key'}>
+        <div class="side">
+          <SearchBox route={route} />
+          {route.search ? (
+            <SearchResults route={route} text={route.search} />
+          ) : (
+            <TreeView tree={getTree(target.id)} route={route} />
+          )}
+          <ActiveMemberStatus />
+        </div>
+        {route.screen === 'new' ? (
+          <NewKeyScreen key={route.key} route={route} />
+        ) : route.key !== undefined ? (
+          <KeyScreen key={route.key} target={target} route={route} keyName={route.key} />
         ) : (
-          <TreeView tree={getTree(target.id)} route={route} />
+          <FolderScreen target={target} route={route} />
         )}
-        <ActiveMemberStatus />
       </div>
-      {route.screen === 'new' ? (
-        <NewKeyScreen key={route.key} route={route} />
-      ) : route.key !== undefined ? (
-        <KeyScreen key={route.key} target={target} route={route} keyName={route.key} />
-      ) : (
-        <FolderScreen target={target} route={route} />
-      )}
-    </div>
+    </>
   );
 }
 

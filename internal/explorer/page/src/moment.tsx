@@ -3,12 +3,11 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { ApiError, streamLines, type Target, targetPath } from './api';
+import type { OpenLine } from './apitypes';
 import { formatChangeTime, useTimes } from './archive';
 import { ErrorPanel, Loading } from './components';
 import { useRequest } from './request';
 
-type Source = 'etcd' | 'archive';
-type OpenLine = { progress?: string; source?: Source; error?: ApiError };
 type Past = NonNullable<Target['past']>;
 
 // Moment shows its children once the revision can be read. For a compacted one, that takes a merge.
@@ -47,7 +46,7 @@ export function Moment({ id, past, children }: { id: string; past: Past; childre
   );
 }
 
-function MomentBanner({ of, revision, source }: Past & { source: Source }) {
+function MomentBanner({ of, revision, source }: Past & { source: string }) {
   const [written, next] = useTimes(of, [revision, revision + 1]).result ?? [];
   return (
     <p class="moment">

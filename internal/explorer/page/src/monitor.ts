@@ -2,16 +2,18 @@
 
 import { computed, effect, signal } from '@preact/signals';
 import { type ApiError, findTarget, getJson, targetPath, toApiError } from './api';
+import type { ClusterStatus, HealthSample } from './apitypes';
 import { currentRoute } from './route';
-import { addSample, emptyRecording, type Health } from './samples';
+import { addSample, emptyRecording } from './samples';
 
-// poll calls onResult with each response while the tab is visible. It returns a function that stops it.
+// poll calls onResult with the first response, and with more while the tab is visible. It returns a function that
+// stops it.
 export function poll<T>(path: string, pauseMs: number, onResult: (result?: T, failure?: ApiError) => void) {
   const controller = new AbortController();
   const { signal } = controller;
   void (async () => {
-    while (!signal.aborted) {
-      if (!document.hidden)
+    for (let isFirst = true; !signal.aborted; isFirst = false) {
+      if (isFirst || !document.hidden)
         await getJson<T>(path, {}, AbortSignal.any([signal, AbortSignal.timeout(30_000)])).then(
           (result) => signal.aborted || onResult(result),
           (reason) => signal.aborted || onResult(undefined, toApiError(reason)),
@@ -38,49 +40,17 @@ effect(() => {
   recording.value = emptyRecording;
   healthFailure.value = undefined;
   if (!monitoredTarget.value) return;
-  return poll<Health>(targetPath(monitoredTarget.value, 'health'), 1000, (health, failure) => {
+  return poll<HealthSample>(targetPath(monitoredTarget.value, 'health'), 1000, (health, failure) => {
     healthFailure.value = failure;
     recording.value = addSample(recording.value, health);
   });
 });
 
-// These types mirror internal/explorer/clusterstatus.
-export type Condition = { type: string; status: string; reason: string; message: string };
-export type Advice = { name: string; text?: string; command?: string; link?: string; deletesData?: boolean };
-export type Progress = { percent: number; text: string };
-type Backup = {
-  name: string;
-  time: string;
-  size?: string;
-  ready?: boolean;
-  stalled?: boolean;
-  reason?: string;
-  message?: string;
-  advice?: Advice[];
-  progress?: Progress;
-};
-export type Operation = {
-  kind?: string;
-  reason: string;
-  message: string;
-  advice?: Advice[];
-  stalled?: boolean;
-  noQuorum?: boolean;
-  progress?: Progress;
-};
-export type ClusterStatus = {
-  conditions?: Condition[];
-  advice?: Record<string, Advice[] | null>;
-  operation?: Operation;
-  nodes?: Record<string, string>;
-  joining?: Record<string, string>;
-  backups?: Backup[];
-  backupCount?: number;
-  omitted?: string[];
-};
+// KnownStatus is the part of the status that the page has.
+export type KnownStatus = Partial<ClusterStatus>;
 
 // clusterStatus is undefined until the first response. It is empty if the target is not an EtcdCluster.
-export const clusterStatus = signal<ClusterStatus | undefined>({});
+export const clusterStatus = signal<KnownStatus | undefined>({});
 
 // interruption is the operation that keeps the cluster from serving as usual. Every view shows it, in place of its errors.
 export const interruption = computed(() => {

@@ -1,10 +1,11 @@
 // The overview: whether the cluster is healthy, its members, and their recent history.
 
+import type { HealthMember, HealthSample } from './apitypes';
 import { Charts, formatTime, memberColor } from './charts';
 import { Backups, Conditions, OperationBanner } from './clusterstatus';
 import { ErrorPanel, formatCount, formatSize, isExplained, Loading } from './components';
-import { type ClusterStatus, clusterStatus, healthFailure, interruption, recording } from './monitor';
-import { findLeader, type Health, type MemberHealth, type Recording, stateLabels } from './samples';
+import { clusterStatus, healthFailure, interruption, type KnownStatus, recording } from './monitor';
+import { findLeader, memberTone, type Recording, stateLabels } from './samples';
 
 export function OverviewScreen() {
   const status = clusterStatus.value ?? {};
@@ -57,7 +58,7 @@ export function OverviewScreen() {
 }
 
 // nameJoiningMembers gives each new member one card. Until it has caught up, its ID and its endpoint look unrelated.
-function nameJoiningMembers(members: MemberHealth[], { joining = {} }: ClusterStatus) {
+function nameJoiningMembers(members: HealthMember[], { joining = {} }: KnownStatus) {
   return members.flatMap((member) => {
     const [name, id] =
       Object.entries(joining).find(([name, id]) =>
@@ -69,24 +70,22 @@ function nameJoiningMembers(members: MemberHealth[], { joining = {} }: ClusterSt
   });
 }
 
-const memberTone = ({ state }: MemberHealth) =>
-  state === 'healthy' || state === 'connected' ? 'good' : state === 'unknown' ? '' : 'bad';
-
 // isJoining is true for a learner that the operator is adding. It does not answer until it has the database.
-const isJoining = (member: MemberHealth, { operation }: ClusterStatus) =>
+const isJoining = (member: HealthMember, { operation }: KnownStatus) =>
   !!member.learner && member.state !== 'healthy' && !!operation && !operation.stalled;
 
-const isNearlyFull = ({ size = 0, quota = Infinity }: MemberHealth) => size > 0.8 * quota;
+const isNearlyFull = ({ size = 0, quota = Infinity }: HealthMember) => size > 0.8 * quota;
 
-const findBackupProblem = ({ conditions }: ClusterStatus) =>
+const findBackupProblem = ({ conditions }: KnownStatus) =>
   conditions?.find(({ type, status }) => type === 'BackupHealthy' && status === 'False');
 
+const lacksQuorum = ({ leader, voters }: HealthSample) => !leader && !!voters && voters.running < voters.quorum;
+
 // chooseHeadline returns the most serious fact about the cluster.
-function chooseHeadline(health: Health, status: ClusterStatus): [text: string, tone: string] {
+function chooseHeadline(health: HealthSample, status: KnownStatus): [text: string, tone: string] {
   const { leader, voters, members, alarms } = health;
   if (!leader && !voters) return ['No leader', 'bad'];
-  if (!leader && voters)
-    return voters.running < voters.quorum ? ['No quorum', 'bad'] : ['Electing a leader', 'warning'];
+  if (!leader) return lacksQuorum(health) ? ['No quorum', 'bad'] : ['Electing a leader', 'warning'];
   if (findLeader(health)?.state === 'unreachable') return ['The leader does not answer', 'bad'];
   if (alarms) return ['Writes are rejected', 'bad'];
   if (members.some((member) => memberTone(member) === 'bad' && !isJoining(member, status)))
@@ -97,7 +96,7 @@ function chooseHeadline(health: Health, status: ClusterStatus): [text: string, t
   return [voters ? 'Healthy' : 'The cluster has a leader', 'good'];
 }
 
-function describeVoters({ leader, voters }: Health) {
+function describeVoters({ leader, voters }: HealthSample) {
   if (!voters) return 'The state of some members is unknown.';
   const { total, quorum, running, healthy, mayFail } = voters;
   if (!leader) return `${running} of ${formatCount(total, 'voter')} reachable. An election needs ${quorum}.`;
@@ -121,7 +120,7 @@ function Facts({ facts }: { facts: Record<string, string | number | undefined> }
   );
 }
 
-function Summary({ health, status }: { health: Health; status: ClusterStatus }) {
+function Summary({ health, status }: { health: HealthSample; status: KnownStatus }) {
   const [headline, tone] = chooseHeadline(health, status);
   const backupProblem = findBackupProblem(status);
   const leader = findLeader(health)?.name ?? health.leader ?? 'none';
@@ -130,6 +129,9 @@ function Summary({ health, status }: { health: Health; status: ClusterStatus }) 
       <div role="status">
         <h2 class={`headline health ${tone}`}>{headline}</h2>
         <p>{describeVoters(health)}</p>
+        {lacksQuorum(health) && !interruption.value && (
+          <p>Reads and writes fail. Bring the missing members back with their data, and delete no volume.</p>
+        )}
         {backupProblem && <p>Backups: {backupProblem.reason}. The condition BackupHealthy below has the cause.</p>}
       </div>
       <Facts
@@ -150,7 +152,7 @@ const alarmAdvice: Record<string, string> = {
   MOVE: 'kubectl quorate import has stopped the writes. No data is damaged. Repeat that command, or add --undo.',
 };
 
-function Alarms({ health: { alarms = [] }, isManaged }: { health: Health; isManaged: boolean }) {
+function Alarms({ health: { alarms = [] }, isManaged }: { health: HealthSample; isManaged: boolean }) {
   return (
     <>
       {[...new Set(alarms.map(({ name }) => name))].map((name) => (
@@ -165,7 +167,7 @@ function Alarms({ health: { alarms = [] }, isManaged }: { health: Health; isMana
   );
 }
 
-type MemberCardProps = { member: MemberHealth; isLeader: boolean; isJoining: boolean; node?: string; color: string };
+type MemberCardProps = { member: HealthMember; isLeader: boolean; isJoining: boolean; node?: string; color: string };
 
 function MemberCard({ member, isLeader, isJoining, node, color }: MemberCardProps) {
   const { id, name, state, learner, error, version, term, lag } = member;
@@ -192,7 +194,7 @@ function MemberCard({ member, isLeader, isJoining, node, color }: MemberCardProp
   );
 }
 
-function Database({ member }: { member: MemberHealth }) {
+function Database({ member }: { member: HealthMember }) {
   const { size, inUse = 0, quota } = member;
   if (!size) return null;
   return (

@@ -1,125 +1,177 @@
-// The review step, which shows an edit as a diff before it is saved.
+// The review step. It shows the name, the lease and the value that the server has computed for a change, and saves it.
 
 import { useEffect, useRef, useState } from 'preact/hooks';
-import {
-  type ApiError,
-  type Edit,
-  type Preview,
-  sendJson,
-  targetPath,
-  toApiError,
-  type Value,
-  type WriteResult,
-} from './api';
-import { ErrorPanel, Loading } from './components';
-import type { Draft } from './drafts';
+import { type ApiError, sendJson, targetPath, toApiError, type Value } from './api';
+import type { Edit, Preview, WriteResult } from './apitypes';
+import { ErrorPanel, formatCount, formatSize, Loading } from './components';
 import { DiffViewer } from './editor';
-import { findBrokenJson, guessLanguage } from './format';
-import { fromBase64, type Key, toBase64 } from './keys';
+import { findBrokenJson } from './format';
+import { formatKey, type Key, toBase64 } from './keys';
 import { notify } from './notification';
 import { useRequest } from './request';
-import { detectLanguage, hexDump } from './text';
+import { detectLanguage, toExactDiffTexts, toStoredTexts } from './text';
 
-export type PendingEdit = { target: string; key: Key; draft: Draft; lease?: string; seconds?: number };
-
-const toEditRequest = ({ key, draft, lease, seconds }: PendingEdit): Edit => ({
-  key: toBase64(key),
-  modified: draft.original?.modified,
-  ...(draft.bytes ? { bytes: draft.bytes } : { text: draft.text }),
-  lease,
-  seconds,
-});
-
-export function Review({
-  change,
-  onBack,
-  onSaved,
-  onConflict,
-}: {
-  change: PendingEdit;
+type ReviewProps = {
+  target: string;
+  keyName: Key;
+  edit: Omit<Edit, 'key'>;
+  reveal?: boolean;
+  // overwrites is true if the change undoes a write that has caused a conflict.
+  overwrites?: boolean;
   onBack: () => void;
-  onSaved: () => void;
-  onConflict: (present?: Value) => void;
-}) {
-  const { draft, target } = change;
+  onSaved: (preview: Preview) => void;
+  onConflict: () => void;
+};
+
+export function Review({ target, keyName, edit, reveal, overwrites, onBack, onSaved, onConflict }: ReviewProps) {
+  const request: Edit = { ...edit, key: toBase64(keyName) };
   const { result: preview, failure } = useRequest(
-    () => sendJson<Preview>('POST', targetPath(target, 'preview'), toEditRequest(change)),
-    [change],
+    () => sendJson<Preview>('POST', targetPath(target, 'preview'), request, { reveal }),
+    [target, JSON.stringify(request), reveal],
   );
   const [saveError, setSaveError] = useState<ApiError>();
   const [isSaving, setSaving] = useState(false);
-  const problem = saveError ?? failure;
   const saveButton = useRef<HTMLButtonElement>(null);
   const backButton = useRef<HTMLButtonElement>(null);
-  // The server validates Kubernetes objects, which are edited as YAML.
-  const jsonError =
-    !draft.bytes && !draft.original?.kind && findBrokenJson(draft.text, draft.original?.format === 'json');
-  useEffect(() => (jsonError ? backButton : saveButton).current?.focus(), [preview]);
+
+  const problem = saveError ?? failure;
+  const backLabel = edit.revision ? 'Cancel' : 'Back to the text';
+  const jsonError = preview && findJsonMistake(edit, preview);
+  const mayOverwrite = overwrites || preview?.unreadable;
+  useEffect(() => (jsonError || mayOverwrite ? backButton : saveButton).current?.focus(), [preview]);
   useEffect(() => {
-    if (problem?.code === 'conflict') onConflict(problem.present);
+    if (problem?.code === 'conflict') onConflict();
   }, [problem]);
+
   if (problem)
     return (
       <ErrorPanel failure={problem}>
-        <button onClick={onBack}>Back to the text</button>
+        <button onClick={onBack}>{backLabel}</button>
       </ErrorPanel>
     );
   if (!preview) return <Loading subject="what would change" />;
 
-  const [before, after] =
-    preview.before || preview.after
-      ? [preview.before, preview.after]
-      : [draft.original?.bytes, draft.bytes].map((bytes) => (bytes ? hexDump(fromBase64(bytes)) : ''));
-  const isUnchanged = !!draft.original && before === after;
   const save = async () => {
     setSaving(true);
     try {
-      const { revision } = await sendJson<WriteResult>(
-        draft.original ? 'PUT' : 'POST',
-        targetPath(target, 'value'),
-        toEditRequest(change),
-      );
+      const reviewed: Edit = { ...request, lease: preview.after.lease, unconditional: preview.unreadable };
+      const method = preview.before ? 'PUT' : 'POST';
+      const { revision } = await sendJson<WriteResult>(method, targetPath(target, 'value'), reviewed);
       notify(`Saved as revision ${revision}.`);
-      onSaved();
+      onSaved(preview);
     } catch (reason) {
       setSaveError(toApiError(reason));
     }
   };
+  const verb = preview.unreadable
+    ? 'Create or overwrite'
+    : overwrites
+      ? 'Overwrite'
+      : preview.before
+        ? 'Save'
+        : 'Create';
+
   return (
     <section class="review" aria-label="Review">
       <div class="bar">
-        <p>
-          {isUnchanged ? (
-            'Nothing would change.'
-          ) : draft.original ? (
-            <>This changes revision {draft.original.modified}.</>
-          ) : (
-            'This key will be created.'
-          )}
-        </p>
+        <p>{describeEffect(preview)}</p>
         <span class="buttons">
           <button onClick={onBack} ref={backButton}>
-            Back to the text
+            {backLabel}
           </button>
-          {!isUnchanged && (
-            <button class="main" disabled={isSaving} onClick={() => void save()} ref={saveButton}>
-              {draft.original ? 'Save' : 'Create'}
+          {!preview.unchanged && (
+            <button class={mayOverwrite ? '' : 'main'} disabled={isSaving} onClick={() => void save()} ref={saveButton}>
+              {verb}
               {jsonError && ' anyway'}
             </button>
           )}
         </span>
       </div>
+      <ReviewFacts {...{ keyName, preview }} />
+      {overwrites && (
+        <p class="note warning" role="alert">
+          <strong>This overwrites a change that somebody else has just made.</strong>
+        </p>
+      )}
+      {preview.unreadable && (
+        <p class="note warning" role="alert">
+          <strong>This etcd user may not read the key.</strong> If it exists, its value is replaced without a check.
+        </p>
+      )}
       {jsonError && (
         <p class="note warning" role="alert">
           <strong>This is not valid JSON.</strong> {jsonError}. Programs that read this key may fail.
         </p>
       )}
-      <DiffViewer
-        before={before}
-        after={after}
-        label="What would change"
-        language={draft.original ? detectLanguage(draft.original) : guessLanguage(after)}
-      />
+      <ReviewDiff {...preview} />
     </section>
+  );
+}
+
+// findJsonMistake checks a typed text. The server validates Kubernetes objects, which are edited as YAML.
+function findJsonMistake({ text }: Omit<Edit, 'key'>, { before }: Preview) {
+  return text === undefined || before?.kind ? undefined : findBrokenJson(text, before?.format === 'json');
+}
+
+function describeEffect({ unchanged, unreadable, before }: Preview) {
+  if (unchanged) return 'Nothing would change.';
+  if (unreadable) return 'This key will be written.';
+  return before ? `This changes revision ${before.modified}.` : 'This key will be created.';
+}
+
+function describeLease({ before, after, seconds, endedLease }: Preview) {
+  if (seconds) return `New: the key expires after ${formatCount(seconds, 'second')}`;
+
+  const lease = after.lease ? `${after.lease}: the key expires with it` : 'None: the key stays until it is deleted';
+  if (endedLease) return `${lease}. Its lease ${endedLease} has ended.`;
+  return before && before.lease !== after.lease ? `${lease}. Now it has ${before.lease ?? 'none'}.` : lease;
+}
+
+function ReviewFacts({ keyName, preview }: { keyName: Key; preview: Preview }) {
+  const { before, after } = preview;
+  return (
+    <dl class="facts">
+      <div>
+        <dt>Key</dt>
+        <dd>
+          <code>{formatKey(keyName)}</code>
+        </dd>
+      </div>
+      <div>
+        <dt>Lease</dt>
+        <dd>{describeLease(preview)}</dd>
+      </div>
+      <div>
+        <dt>Size</dt>
+        <dd>
+          {before && `${formatSize(before.size)} → `}
+          {formatSize(after.size)}
+        </dd>
+      </div>
+    </dl>
+  );
+}
+
+function ReviewDiff({ before, after }: { before?: Value; after: Value }) {
+  const [showsStored, setShowsStored] = useState(false);
+  const sides = before ? [before, after] : [after];
+  const hasStoredForm = sides.some(({ kind }) => kind) && sides.every(({ bytes }) => bytes);
+  return (
+    <>
+      {sides.some(({ masked }) => masked) && <p class="note">Secret data is masked, so the diff may lack changes.</p>}
+      {hasStoredForm && (
+        <p class="note quiet">
+          {showsStored ? 'These are the bytes that will be stored.' : 'Decoded from the bytes that will be stored.'}{' '}
+          <button onClick={() => setShowsStored(!showsStored)}>
+            {showsStored ? 'Show decoded' : 'Show as stored'}
+          </button>
+        </p>
+      )}
+      <DiffViewer
+        {...(showsStored ? toStoredTexts : toExactDiffTexts)(before, after)}
+        label="What would change"
+        language={showsStored ? 'plain' : detectLanguage(after)}
+      />
+    </>
   );
 }

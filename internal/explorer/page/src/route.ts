@@ -13,7 +13,7 @@ export type Route = {
   key?: Key;
   // from is the first row of a folder's table, on its later pages.
   from?: Key;
-  tab?: 'hex' | 'history' | 'edit';
+  tab?: 'hex' | 'history' | 'edit' | 'bring-back';
   // revision selects an old value. The Revisions tab compares it with the revision `before`.
   revision?: number;
   before?: number;

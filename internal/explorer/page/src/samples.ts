@@ -1,7 +1,8 @@
-// The recorded health of a cluster, and the rates and events that follow from it. The types mirror
-// internal/explorer/health.
+// The recorded health of a cluster, and the rates and events that follow from it.
 
-export const stateLabels = {
+import type { HealthMember, HealthSample, HealthTiming } from './apitypes';
+
+export const stateLabels: Record<HealthMember['state'], string> = {
   healthy: 'is healthy',
   lagging: 'is far behind',
   noLeader: 'has no leader',
@@ -12,34 +13,7 @@ export const stateLabels = {
   unknown: 'is not queried',
 };
 
-type Timing = { count: number; seconds: number };
-export type MemberHealth = {
-  id?: string;
-  name: string;
-  learner?: boolean;
-  state: keyof typeof stateLabels;
-  error?: string;
-  version?: string;
-  term?: number;
-  lag?: number;
-  size?: number;
-  inUse?: number;
-  quota?: number;
-  fsync?: Timing;
-  commit?: Timing;
-};
-export type Health = {
-  time: string;
-  id: string;
-  leader?: string;
-  term: number;
-  revision: number;
-  voters?: { total: number; quorum: number; running: number; healthy: number; mayFail: number };
-  members: MemberHealth[];
-  alarms?: { name: string; member: string }[];
-};
-
-export type Sample = Health & {
+export type Sample = HealthSample & {
   // seconds is the Unix time.
   seconds: number;
   // leaderTerm is the latest term that had a leader, and leaderChanges counts the changes of that term.
@@ -54,11 +28,14 @@ export const emptyRecording: Recording = { samples: [], events: [] };
 export const maxSamples = 1200;
 const maxEvents = 100;
 
-export const findLeader = ({ members, leader }: Health) => members.find(({ id }) => leader && id === leader);
-export const findMember = (health: Health, name: string) => health.members.find((member) => member.name === name);
+export const findLeader = ({ members, leader }: HealthSample) => members.find(({ id }) => leader && id === leader);
+export const findMember = (health: HealthSample, name: string) => health.members.find((member) => member.name === name);
+
+export const memberTone = ({ state }: HealthMember) =>
+  state === 'healthy' || state === 'connected' ? 'good' : state === 'unknown' ? '' : 'bad';
 
 // addSample records a response. health is undefined if the request failed.
-export function addSample(recording: Recording, health?: Health): Recording {
+export function addSample(recording: Recording, health?: HealthSample): Recording {
   if (!health) return { ...recording, interrupted: true };
   const { samples, events, interrupted } = recording;
   const previous = samples.at(-1);
@@ -110,7 +87,7 @@ export const writeRate = (sample: Sample, previous?: Sample) =>
   previous && Math.max(0, sample.revision - previous.revision) / (sample.seconds - previous.seconds);
 
 // meanMilliseconds returns the mean duration between two readings. It is undefined if the member was idle or restarted.
-export const meanMilliseconds = (timing?: Timing, previous?: Timing) =>
+export const meanMilliseconds = (timing?: HealthTiming, previous?: HealthTiming) =>
   timing && previous && timing.count > previous.count && timing.seconds >= previous.seconds
     ? (1000 * (timing.seconds - previous.seconds)) / (timing.count - previous.count)
     : undefined;

@@ -58,7 +58,7 @@ export function SearchBox({ route }: { route: Route }) {
     if (key) navigate({ ...route, search: key, below: route.below });
   };
   const jumpOrSearch = async () => {
-    const key = parseKey(input.current!.value.trim());
+    const key = parseKey(input.current!.value);
     setFailure(undefined);
     if (route.below || route.in) return search(key);
     try {
@@ -109,7 +109,7 @@ export function SearchBox({ route }: { route: Route }) {
       <button
         type="button"
         title="Search for keys that contain this text"
-        onClick={() => search(parseKey(input.current!.value.trim()))}
+        onClick={() => search(parseKey(input.current!.value))}
       >
         Search
       </button>

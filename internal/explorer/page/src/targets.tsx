@@ -1,9 +1,11 @@
 // The screen that lists the clusters that the user may read, with the status of their members.
 
-import { getJson, type Member, type Target, targetPath } from './api';
-import { ErrorPanel, formatSize, Loading } from './components';
+import { getJson, type Target, targetPath } from './api';
+import type { HealthMember, HealthSample } from './apitypes';
+import { ErrorPanel, formatCount, formatSize, Loading } from './components';
 import { useRequest } from './request';
 import { href } from './route';
+import { findLeader, memberTone, stateLabels } from './samples';
 import { SnapshotCard } from './snapshot';
 
 export function TargetsScreen({ targets, user }: { targets: Target[]; user?: string }) {
@@ -25,24 +27,32 @@ export function TargetsScreen({ targets, user }: { targets: Target[]; user?: str
   );
 }
 
+// summarizeMembers counts the entries of etcd's member list. An endpoint that matches none of them has no ID.
+function summarizeMembers({ leader, members }: HealthSample): [text: string, tone: string] {
+  const listed = members.filter(({ id }) => id);
+  const tones = members.map(memberTone);
+  const healthyCount = listed.filter((member) => memberTone(member) === 'good').length;
+  const count = `${healthyCount} of ${formatCount(listed.length, 'member')} healthy`;
+
+  if (!leader) return [`No leader, ${count}`, 'bad'];
+  if (tones.includes('bad')) return [count, 'bad'];
+  return healthyCount < listed.length ? [`${count}, the others unknown`, ''] : [count, 'good'];
+}
+
 function ClusterCard({ target }: { target: Target }) {
-  const { result, failure, reload } = useRequest(
-    (signal) => getJson<Target>(targetPath(target.id), {}, signal),
-    [target.id],
-  );
-  const members = result?.members ?? [];
-  const healthyCount = members.filter(({ error }) => !error).length;
+  const {
+    result: health,
+    failure,
+    reload,
+  } = useRequest((signal) => getJson<HealthSample>(targetPath(target.id, 'health'), {}, signal), [target.id]);
+  const [summary, tone] = health ? summarizeMembers(health) : [];
   return (
     <article class="cluster" aria-labelledby={`of-${target.id}`}>
       <div class="bar">
         <h2 id={`of-${target.id}`}>
           <a href={href({ target: target.id, folder: target.start ?? '' })}>{target.title}</a>
         </h2>
-        {result && (
-          <span class={healthyCount === members.length ? 'health good' : 'health bad'}>
-            {healthyCount} of {members.length} members answer
-          </span>
-        )}
+        {summary && <span class={`health ${tone}`}>{summary}</span>}
         <a class="button" href={href({ target: target.id, screen: 'overview' })}>
           Overview
         </a>
@@ -53,8 +63,8 @@ function ClusterCard({ target }: { target: Target }) {
           <button onClick={reload}>Try again</button>
         </ErrorPanel>
       )}
-      {!result && !failure && <Loading subject="the member status" />}
-      {result && (
+      {!health && !failure && <Loading subject="the member status" />}
+      {health && (
         <div class="scroll" tabIndex={0} role="region" aria-label={`Members of ${target.title}`}>
           <table>
             <thead>
@@ -67,8 +77,8 @@ function ClusterCard({ target }: { target: Target }) {
               </tr>
             </thead>
             <tbody>
-              {members.map((member) => (
-                <MemberRow key={member.endpoint} member={member} />
+              {health.members.map((member) => (
+                <MemberRow key={member.id ?? member.name} member={member} isLeader={member === findLeader(health)} />
               ))}
             </tbody>
           </table>
@@ -78,27 +88,26 @@ function ClusterCard({ target }: { target: Target }) {
   );
 }
 
-function MemberRow({ member: { endpoint, leader, learner, version, size = 0, inUse = 0, error } }: { member: Member }) {
-  if (error)
-    return (
-      <tr>
-        <th>
-          <code>{endpoint}</code>
-        </th>
-        <td colSpan={4} class="bad">
-          {error}
-        </td>
-      </tr>
-    );
+function MemberRow({ member, isLeader }: { member: HealthMember; isLeader: boolean }) {
+  const { name, state, learner, version, size = 0, inUse = 0, error } = member;
   return (
     <tr>
       <th>
-        <code>{endpoint}</code>
+        <code>{name}</code>
       </th>
-      <td>{leader ? 'leader' : learner ? 'learner' : 'follower'}</td>
-      <td>{version}</td>
-      <td class="number">{formatSize(size)}</td>
-      <td class="number extra">{formatSize(inUse)}</td>
+      {state === 'healthy' ? (
+        <>
+          <td>{isLeader ? 'leader' : learner ? 'learner' : 'follower'}</td>
+          <td>{version}</td>
+          <td class="number">{formatSize(size)}</td>
+          <td class="number extra">{formatSize(inUse)}</td>
+        </>
+      ) : (
+        <td colSpan={4} class={memberTone(member) === 'bad' ? 'bad' : 'quiet'}>
+          {stateLabels[state]}
+          {error && `: ${error}`}
+        </td>
+      )}
     </tr>
   );
 }

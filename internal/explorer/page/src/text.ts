@@ -1,10 +1,9 @@
-// Text forms of values, and the three-way merge of concurrent edits.
+// Text forms of values.
 
-import { diff } from '@codemirror/merge';
 import type { Value } from './api';
 import type { Language } from './editor';
 import { formatText, guessLanguage } from './format';
-import { fromBase64 } from './keys';
+import { fromBase64, toBytes } from './keys';
 
 export const detectLanguage = (value: Pick<Value, 'format' | 'kind' | 'text'>): Language =>
   value.kind && value.format !== 'encrypted'
@@ -28,43 +27,44 @@ export function hexDump(bytes: string) {
 }
 
 // displayText returns the text that represents a value in a diff.
-export const displayText = (value: Value) => value.text ?? (value.bytes ? hexDump(fromBase64(value.bytes)) : '');
-
-// toDiffTexts returns both sides of a read-only diff. It indents JSON, which programs often store in one line, unless
-// that would hide the only difference.
-export function toDiffTexts(...values: [before?: Value, after?: Value]) {
-  const stored = values.map((value) => (value ? displayText(value) : ''));
-  const isJson = values.every((value) => !value || (value.format === 'json' && !value.kind));
-  const formatted = isJson ? stored.map((text) => formatText(text, 'json')) : stored;
-  const [before, after] = formatted[0] === formatted[1] ? stored : formatted;
-  return { before, after };
+export function displayText({ text, bytes, size, masked }: Value) {
+  if (text !== undefined || !size) return text ?? '';
+  if (bytes) return hexDump(fromBase64(bytes));
+  return `(${size.toLocaleString('en')} bytes, ${masked ? 'masked' : 'too large to show'})`;
 }
 
-type Hunk = { from: number; to: number; lines: string[] };
+type Sides = [before?: Value, after?: Value];
 
-// mergeThreeWay applies both edits to base. It returns undefined if they change the same or adjacent lines.
-export function mergeThreeWay(base: string, remote: string, local: string): string | undefined {
-  const lineCodes = new Map<string, string>();
-  // Each line becomes one character, so that whole lines are compared.
-  const encodeLines = (text: string) =>
-    text
-      .split('\n')
-      .map((line) => {
-        if (!lineCodes.has(line)) lineCodes.set(line, String.fromCharCode(lineCodes.size + 1));
-        return lineCodes.get(line)!;
-      })
-      .join('');
-  const diffHunks = (text: string): Hunk[] =>
-    diff(encodeLines(base), encodeLines(text)).map(({ fromA, toA, fromB, toB }) => ({
-      from: fromA,
-      to: toA,
-      lines: text.split('\n').slice(fromB, toB),
-    }));
-  const [remoteHunks, localHunks] = [diffHunks(remote), diffHunks(local)];
-  const hasConflict = remoteHunks.some((a) => localHunks.some((b) => a.from <= b.to && b.from <= a.to));
-  if (hasConflict || lineCodes.size > 0xd000) return undefined;
-  const lines = base.split('\n');
-  for (const { from, to, lines: replacement } of [...remoteHunks, ...localHunks].sort((a, b) => b.from - a.from))
-    lines.splice(from, to - from, ...replacement);
-  return lines.join('\n');
+const mapSides = (sides: Sides, toText: (value: Value) => string) => ({
+  before: sides[0] ? toText(sides[0]) : '',
+  after: sides[1] ? toText(sides[1]) : '',
+});
+
+// toStoredTexts returns the bytes of both sides of a diff: as text if both are text, and otherwise as hex dumps.
+export function toStoredTexts(...sides: Sides) {
+  const isText = sides.every((value) => !value?.bytes || ['text', 'json'].includes(value.format));
+  return mapSides(sides, (value) => {
+    if (!value.bytes) return displayText(value);
+    const stored = fromBase64(value.bytes);
+    return isText ? new TextDecoder('utf-8', { ignoreBOM: true }).decode(toBytes(stored)) : hexDump(stored);
+  });
+}
+
+// toExactDiffTexts returns both sides of a diff. Decoded objects are compared as YAML, unless that hides the only
+// difference.
+export function toExactDiffTexts(...sides: Sides) {
+  const isDecoded = sides.every((value) => !value || (value.kind && value.text));
+  const decoded = mapSides(sides, displayText);
+  const hidesDifference = decoded.before === decoded.after && sides[0]?.bytes !== sides[1]?.bytes;
+  return isDecoded && !hidesDifference ? decoded : toStoredTexts(...sides);
+}
+
+// toDiffTexts is toExactDiffTexts for reading. It indents JSON, which programs often store in one line, unless that
+// hides the only difference.
+export function toDiffTexts(...sides: Sides) {
+  const exact = toExactDiffTexts(...sides);
+  if (sides.some((value) => value && value.format !== 'json')) return exact;
+
+  const formatted = { before: formatText(exact.before, 'json'), after: formatText(exact.after, 'json') };
+  return formatted.before === formatted.after ? exact : formatted;
 }

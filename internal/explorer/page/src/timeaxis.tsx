@@ -2,14 +2,17 @@
 
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { type ApiError, streamLines, type Target, targetPath } from './api';
+import { streamLines, type Target, targetPath } from './api';
+import type { QueryChanges } from './apitypes';
 import { type Activity, type ArchiveEvent, formatTime, type Interval, type TimeBin, useActivity } from './archive';
 import { Bars, findScale, Legend } from './axis';
 import { type Change, toBins } from './changebins';
 import { ErrorPanel, formatCount, Loading, Message } from './components';
+import { findMomentBefore } from './deletion';
+import type { Key } from './keys';
 import { useRequest } from './request';
 
-type Props = { target: Target; onOpen: (revision: number) => void };
+type Props = { target: Target; prefix: Key; onOpen: (revision: number) => void };
 
 const periods = [
   ['Whole archive', 0],
@@ -56,14 +59,16 @@ export function TimeAxis({
   );
 }
 
-// findMomentBefore returns the revision before the largest deletion in a bin's segments. Their start would
-// lack the writes of the last seconds.
-async function findMomentBefore(target: Target, { deletes, after = 0, last = 0 }: TimeBin, signal: AbortSignal) {
+// findMomentOfBin returns the revision before the whole of a bin's largest deletion. The start of its segment would lack
+// the writes of the last seconds, or lie in the middle of a slow deletion.
+async function findMomentOfBin(target: Target, prefix: Key, bin: TimeBin, signal: AbortSignal) {
+  const { deletes, after = 0, last = 0 } = bin;
   if (!deletes) return after;
+
   let changes: Change[] = [];
   for (let revision = last; revision > after; ) {
     const start = revision;
-    for await (const line of streamLines<{ changes?: Change[]; first: number; error?: ApiError }>(
+    for await (const line of streamLines<QueryChanges>(
       targetPath(target.id, 'archive/changes'),
       { revision, deletions: true },
       signal,
@@ -74,7 +79,10 @@ async function findMomentBefore(target: Target, { deletes, after = 0, last = 0 }
     }
     if (revision >= start) break;
   }
-  return toBins(changes, after + 1, last, 1)[0].before;
+
+  const moment = await findMomentBefore(target, prefix, toBins(changes, after + 1, last, 1)[0].before, signal);
+  signal.throwIfAborted();
+  return moment;
 }
 
 function formatDuration(seconds: number) {
@@ -89,11 +97,11 @@ function describeEvent({ kind, name, from, to }: ArchiveEvent) {
   return `${kind === 'fork' ? 'Restore to the new timeline' : 'Backup'} ${name}: ${formatTime(to)}`;
 }
 
-function Chart({ target, onOpen, activity }: Props & { activity: Activity }) {
+function Chart({ target, prefix, onOpen, activity }: Props & { activity: Activity }) {
   const { bins = [], events = [] } = activity;
   const [clicked, setClicked] = useState<TimeBin>();
   const { failure } = useRequest(
-    async (signal) => clicked && onOpen(await findMomentBefore(target, clicked, signal)),
+    async (signal) => clicked && onOpen(await findMomentOfBin(target, prefix, clicked, signal)),
     [clicked],
   );
   const [from, to, scale] = [Date.parse(activity.from), Date.parse(activity.to), findScale(bins)];

@@ -5,6 +5,7 @@
 import { signal } from '@preact/signals';
 import { type ApiError, type LevelLine, streamLines, targetPath, toApiError } from './api';
 import { fromBase64, type Key, parentFolder, toBase64 } from './keys';
+import { onNewTimeline } from './timeline';
 
 // Row is a key, or a folder, whose path ends with its separator.
 export type Row = { path: Key; folder: boolean };
@@ -315,6 +316,7 @@ function childToward(prefix: Key, path: Key): Row {
 }
 
 const trees = new Map<string, Tree>();
+onNewTimeline(() => trees.clear());
 
 // getTree returns the cached tree of a target, so that loaded rows survive navigation to other screens.
 export function getTree(target: string) {

@@ -1,11 +1,12 @@
 // Randomized unit tests for the logic that needs no browser. `make page-units` runs this file, which throws on the
 // first failure.
 
+import type { HealthSample } from './apitypes';
 import { splitAtDocsLinks } from './docslinks';
+import { testEditing } from './editing.test';
 import { testFolders } from './folders.test';
 import { formatKey, fromBase64, fromText, type Key, parentFolder, parseKey, toBase64 } from './keys';
-import { addSample, emptyRecording, type Health, maxSamples, meanMilliseconds, writeRate } from './samples';
-import { mergeThreeWay } from './text';
+import { addSample, emptyRecording, maxSamples, meanMilliseconds, writeRate } from './samples';
 import { Tree } from './tree';
 import { sumLoad } from './userload';
 
@@ -18,6 +19,7 @@ function assertEqual(description: string, got: unknown, want: unknown) {
     throw new Error(`${description}: got ${JSON.stringify(got)}, want ${JSON.stringify(want)}`);
 }
 
+testEditing(assertEqual);
 testFolders(assertEqual);
 
 // Only addresses of the documentation become links.
@@ -56,7 +58,7 @@ testFolders(assertEqual);
 
 // A long recording stays bounded, and keeps its start, its rates and its elections. A restore is not a burst of writes.
 {
-  const healthAt = (second: number): Health => ({
+  const healthAt = (second: number): HealthSample => ({
     time: new Date(second * 1000).toISOString(),
     id: second < 3001 ? 'original' : 'restored',
     revision: 7 * second + (second < 3001 ? 0 : 1e9),
@@ -115,30 +117,6 @@ for (const [key, folder] of [
   ['a//', 'a/'],
 ]) {
   assertEqual(`folderOf(${key})`, parentFolder(key), folder);
-}
-
-// A merge either contains both edits or reports a conflict.
-const base = 'a\nb\nc\nd\ne\n';
-assertEqual('one changes', mergeThreeWay(base, base, 'a\nB\nc\nd\ne\n'), 'a\nB\nc\nd\ne\n');
-assertEqual('both change', mergeThreeWay(base, 'A\nb\nc\nd\ne\n', 'a\nb\nc\nd\nE\nf\n'), 'A\nb\nc\nd\nE\nf\n');
-assertEqual('the same line', mergeThreeWay(base, 'a\nb\n1\nd\ne\n', 'a\nb\n2\nd\ne\n'), undefined);
-assertEqual('lines side by side', mergeThreeWay(base, 'a\nB\nc\nd\ne\n', 'a\nb\nC\nd\ne\n'), undefined);
-for (let i = 0; i < 5_000; i++) {
-  const lines = randomArray(8, () => randomItem(['a', 'b', 'c', 'd']));
-  const text = lines.join('\n');
-  const randomEdit = (prefix: string) => {
-    const editedLines = [...lines];
-    editedLines.splice(randomInt(lines.length + 1), randomInt(3), ...randomArray(2, () => prefix + randomInt(9)));
-    return editedLines.join('\n');
-  };
-  const remote = randomEdit('theirs');
-  const local = randomEdit('mine');
-  const merged = mergeThreeWay(text, remote, local);
-  assertEqual('no remote change', mergeThreeWay(text, text, local), local);
-  for (const line of merged === undefined ? [] : `${remote}\n${local}`.split('\n').filter((line) => line.length > 1)) {
-    if (!merged!.split('\n').includes(line))
-      throw new Error(`${JSON.stringify({ text, theirs: remote, mine: local, both: merged })}: ${line} is lost`);
-  }
 }
 
 // A user restricted to one folder sees that folder in the tree, even if the parent level is reloaded at the same

@@ -1,19 +1,19 @@
 // The screen that shows which keys fill the database.
 
 import { useEffect, useState } from 'preact/hooks';
+import { formatAge, useAge } from './age';
 import { findTarget, type Target } from './api';
+import type { UsageEntry, UsageGroup, UsageReport } from './apitypes';
 import { ErrorPanel, formatCount, formatSize, Loading } from './components';
 import { formatKey, type Key, parentFolder, parseKey } from './keys';
+import { position } from './position';
 import { href, navigate, type Route } from './route';
 import { type Tile, Treemap } from './treemap';
 import {
-  type Entry,
   findFolder,
   findMainFolder,
-  type Group,
   latestScan,
   listChildren,
-  type Report,
   type Scan,
   skipSingleFolders,
   startScan,
@@ -80,7 +80,12 @@ function ScanForm({ target, path, isRunning }: { target: string; path: Key; isRu
   );
 }
 
-function ScanStatus({ scan: { target, report, isRunning, failure, prefix, time } }: { scan: Scan }) {
+// A scan counts as earlier once the user has left its screen, or this long after its end.
+const freshMilliseconds = 60_000;
+
+function ScanStatus({ scan: { target, report, isRunning, failure, prefix, time, endedAt } }: { scan: Scan }) {
+  const [shownAt] = useState(Date.now);
+  const age = useAge(time);
   if (!report && isRunning) return <Loading subject="the number of keys" />;
   if (!report)
     return failure ? null : (
@@ -89,11 +94,14 @@ function ScanStatus({ scan: { target, report, isRunning, failure, prefix, time }
       </p>
     );
   const { keys, bytes, totalKeys, revision, complete } = report;
+  const isSnapshot = !!findTarget(target)?.snapshot;
+  const isEarlier = !isSnapshot && !!endedAt && endedAt.getTime() < Math.max(shownAt, Date.now() - freshMilliseconds);
+  const laterWrites = isSnapshot || isRunning ? 0 : (position.value?.revision ?? 0) - revision;
   return (
     <div class="scan-status">
       <p>
         <strong role="status" class={complete || isRunning ? undefined : 'bad'}>
-          {complete ? 'Complete' : isRunning ? 'Scanning' : 'Incomplete'}:
+          {complete ? (isEarlier ? 'Earlier scan' : 'Complete') : isRunning ? 'Scanning' : 'Incomplete'}:
         </strong>{' '}
         {formatSize(bytes)} in {!complete && `${keys.toLocaleString('en')} of `}
         {formatCount(totalKeys, 'key')}
@@ -105,9 +113,14 @@ function ScanStatus({ scan: { target, report, isRunning, failure, prefix, time }
         )}{' '}
         <span class="quiet">
           at revision {revision}
-          {findTarget(target)?.snapshot ? ' of the snapshot' : `, ${time.toLocaleTimeString('en-GB')}`}
+          {isSnapshot ? ' of the snapshot' : `, ${formatAge(age)}`}
         </span>
       </p>
+      {laterWrites > 0 && (
+        <p class={isEarlier ? 'note warning' : 'quiet'}>
+          etcd has had {formatCount(laterWrites, 'write')} since. Press Scan for current figures.
+        </p>
+      )}
       {!complete && <progress aria-label="Keys read" value={keys} max={totalKeys} />}
     </div>
   );
@@ -120,12 +133,12 @@ function Results({
   isSubfolder,
 }: {
   scan: Scan;
-  report: Report;
-  folder: Entry;
+  report: UsageReport;
+  folder: UsageEntry;
   isSubfolder: boolean;
 }) {
   const [measure, setMeasure] = useState<Measure>('bytes');
-  const toRows = (groups: Group[]) =>
+  const toRows = (groups: UsageGroup[]) =>
     groups
       .map((group) => ({ ...group, link: group.path && usageHref(target, group.path) }))
       .sort((a, b) => Number(a.name === other) - Number(b.name === other) || b[measure] - a[measure]);
@@ -208,8 +221,8 @@ const maxInnerTiles = 30;
 const minTileShare = 0.001;
 
 // listRows returns the largest children of a folder, and a last row for its remaining keys.
-function listRows(target: string, report: Report, folder: Entry, measure: Measure, limit: number) {
-  const rows: (Row & { entry?: Entry })[] = listChildren(report, folder)
+function listRows(target: string, report: UsageReport, folder: UsageEntry, measure: Measure, limit: number) {
+  const rows: (Row & { entry?: UsageEntry })[] = listChildren(report, folder)
     .sort((a, b) => b[measure] - a[measure])
     .slice(0, limit)
     .map((child, i) => {
@@ -230,12 +243,12 @@ function FolderUsage({
   measure,
 }: {
   target: string;
-  report: Report;
-  folder: Entry;
+  report: UsageReport;
+  folder: UsageEntry;
   measure: Measure;
 }) {
   const rows = listRows(target, report, folder, measure, maxRows);
-  const toTiles = (parent: Entry, children: typeof rows): (Tile & { entry?: Entry })[] => {
+  const toTiles = (parent: UsageEntry, children: typeof rows): (Tile & { entry?: UsageEntry })[] => {
     const visible = children.filter((row) => row.entry && row[measure] > minTileShare * folder[measure]);
     const tiles = visible.map((row) => ({ ...row, value: row[measure] }));
     const rest = subtract(parent, visible);

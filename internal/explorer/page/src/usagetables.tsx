@@ -2,10 +2,11 @@
 
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
+import type { UsageEntry, UsageReport } from './apitypes';
 import { formatSize } from './components';
 import { formatKey } from './keys';
 import { href } from './route';
-import type { Entry, Report, Sum } from './usagescan';
+import type { Sum } from './usagescan';
 import { memberName } from './watch';
 
 export type Measure = keyof Sum;
@@ -118,7 +119,7 @@ export function SumTable({
   );
 }
 
-export function KeyTable({ title, target, entries }: { title: string; target: string; entries: Entry[] }) {
+export function KeyTable({ title, target, entries }: { title: string; target: string; entries: UsageEntry[] }) {
   return (
     <Table
       title={title}
@@ -137,7 +138,7 @@ export function DatabaseTable({
   databases,
   currentBytes,
 }: {
-  databases: NonNullable<Report['databases']>;
+  databases: NonNullable<UsageReport['databases']>;
   currentBytes?: number;
 }) {
   if (!databases.length) return null;

@@ -1,7 +1,6 @@
-// The load of each user, from the counters of all members. The types are those of user_load.go.
+// The load of each user, from the counters of all members.
 
-export type UserLoad = { requests: number; writtenBytes: number; watches: number; refusals: number };
-export type LoadSample = { time: string; members: { name: string; users?: Record<string, UserLoad> }[] };
+import type { LoadSample, HealthUserLoad as UserLoad } from './apitypes';
 
 export const noLoad: UserLoad = { requests: 0, writtenBytes: 0, watches: 0, refusals: 0 };
 

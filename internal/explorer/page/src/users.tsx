@@ -1,30 +1,25 @@
-// The screen that lists etcd's users with their permissions, limits and load. Its types are those of etcd_users.go.
+// The screen that lists etcd's users with their permissions, limits and load.
 
 import { useEffect, useState } from 'preact/hooks';
 import { type ApiError, streamLines, type Target, targetPath, toApiError } from './api';
+import type {
+  AuthState,
+  AuthUser,
+  KeyPermission,
+  LoadSample,
+  UserLimits,
+  HealthUserLoad as UserLoad,
+  UsersLine,
+} from './apitypes';
 import { formatNumber } from './charts';
 import { ErrorPanel, formatCount, formatSize, Loading, Message } from './components';
 import { formatKey, fromBase64, parentFolder } from './keys';
 import { poll } from './monitor';
 import { href } from './route';
-import { type LoadSample, noLoad, sumLoad, type UserLoad } from './userload';
+import { noLoad, sumLoad } from './userload';
 
-type AuthState = { enabled: boolean; onlySelf?: boolean; more?: number };
-type KeyPermission = { key: string; end?: string; isPrefix?: boolean; read?: boolean; write?: boolean };
-type UserLimits = { requestsPerSecond?: number; writtenBytesPerSecond?: number };
-type AuthUser = {
-  name: string;
-  etcdUser?: string;
-  self?: boolean;
-  admin?: boolean;
-  roles?: string[];
-  permissions?: KeyPermission[];
-  incomplete?: boolean;
-  limits?: UserLimits;
-};
 // An unlisted row is a name that causes load, but is not in the list of users.
 type Row = AuthUser & { isUnlisted?: boolean };
-type UsersLine = { auth?: AuthState; users?: AuthUser[]; error?: never };
 type Listing = { auth?: AuthState; users: AuthUser[]; isDone?: boolean; failure?: ApiError };
 
 const formatName = (encoded: string) => formatKey(fromBase64(encoded));

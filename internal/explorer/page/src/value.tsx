@@ -11,8 +11,9 @@ import {
   targetPath,
   type Value,
 } from './api';
+import { BringBack, bringBackRoute, canBringBack } from './bringback';
 import { Breadcrumbs, CopyButton, ErrorPanel, formatCount, formatSize, Loading } from './components';
-import { getDraft } from './drafts';
+import { editDrafts } from './drafts';
 import { EditTab } from './edit';
 import { TextViewer } from './editor';
 import { FormattedValue } from './formatted';
@@ -20,7 +21,6 @@ import { HistoryTab } from './history';
 import { type KeyAction, KeyActionDialog } from './keyaction';
 import { formatKey, fromBase64, type Key, parentFolder, toBase64 } from './keys';
 import { useRequest } from './request';
-import { startRestore } from './restore';
 import { href, type Route } from './route';
 import { CompareLink } from './snapshot';
 import { hexDump } from './text';
@@ -71,6 +71,7 @@ export function KeyScreen({ target, route, keyName }: { target: Target; route: R
       <section class="pane" aria-label="Key">
         <Breadcrumbs route={route} path={keyName} />
         <KeyError {...{ failure, route, keyName, reload }} />
+        {failure.code === 'missing' && !revision && <OrphanedDraft target={route.target} keyName={keyName} />}
       </section>
     );
   if (!value)
@@ -81,8 +82,11 @@ export function KeyScreen({ target, route, keyName }: { target: Target; route: R
       </section>
     );
   const props = { target, route, keyName, value, reveal };
-  const draft = getDraft(route.target, keyName);
-  const canEdit = !value.refusal && (!value.lastRevision || !!draft);
+  const draft = editDrafts.get(route.target, keyName);
+  const isEditable = !value.refusal && !value.lastRevision;
+  // A draft stays within reach, whatever has happened to the key. Its Secret data must be revealed again.
+  const canEdit = isEditable || (!!draft && !(draft.original.revealed && value.masked));
+  const isBringingBack = route.tab === 'bring-back' && !!revision;
   return (
     <section class="pane" aria-label="Key">
       <header>
@@ -106,18 +110,20 @@ export function KeyScreen({ target, route, keyName }: { target: Target; route: R
             <Tab to={{ ...keyRoute, tab: 'history' }} isCurrent={route.tab === 'history'}>
               Revisions
             </Tab>
-            {canEdit && value.text !== undefined && !revision && (
+            {canEdit && !revision && (
               <Tab to={{ ...keyRoute, tab: 'edit' }} isCurrent={route.tab === 'edit'}>
                 Edit{draft ? ' •' : ''}
               </Tab>
             )}
           </nav>
-          {!revision && !value.lastRevision && route.tab !== 'edit' && <Actions {...props} />}
+          {route.tab !== 'edit' && !isBringingBack && <Actions {...props} revision={revision ?? value.lastRevision} />}
         </div>
       </header>
       <Notes {...props} onReveal={() => setReveal(true)} />
       {route.tab === 'history' ? (
         <HistoryTab {...props} />
+      ) : isBringingBack ? (
+        <BringBack target={route.target} {...{ keyName, revision, reveal }} />
       ) : route.tab === 'edit' && canEdit ? (
         <EditTab route={route} keyName={keyName} value={value} reload={reload} />
       ) : (
@@ -168,26 +174,37 @@ function Metadata({ value, target }: { value: Value; target: string }) {
   );
 }
 
-function Actions({ target, route, keyName, value, reveal }: KeyProps) {
+const actionLabels = { copy: 'Duplicate…', rename: 'Rename…', delete: 'Delete…' };
+
+// findAllowedActions leaves out the actions that the server would refuse.
+function findAllowedActions(target: Target, value: Value): KeyAction[] {
+  if (target.readOnly) return [];
+  const mayCopy = !value.masked || target.reveals;
+  if (value.protected) return mayCopy ? ['copy'] : [];
+  return mayCopy ? ['copy', 'rename', 'delete'] : ['delete'];
+}
+
+// Actions gets a revision if the value is not the current one.
+function Actions({ target, route, keyName, value, reveal, revision }: KeyProps & { revision?: number }) {
   const [action, setAction] = useState<KeyAction>();
   const text = !!value.kind && !!value.text && route.tab !== 'hex';
   return (
     <div class="buttons">
-      <CompareLink target={target} prefix={keyName} />
+      {!revision && <CompareLink target={target} prefix={keyName} />}
       <CopyButton text={formatKey(keyName)} label="Copy key" />
       {!value.masked && (
         <a
           class="button"
           download
-          href={apiUrl(targetPath(route.target, 'download'), { key: toBase64(keyName), reveal, text })}
+          href={apiUrl(targetPath(route.target, 'download'), { key: toBase64(keyName), revision, reveal, text })}
         >
           {text && !value.rawFields ? 'Download YAML' : 'Download'}
         </a>
       )}
-      {!target.readOnly &&
-        (['copy', 'rename', 'delete'] as const).map((verb) => (
+      {!revision &&
+        findAllowedActions(target, value).map((verb) => (
           <button key={verb} onClick={() => setAction(verb)}>
-            {{ copy: 'Duplicate…', rename: 'Rename…', delete: 'Delete…' }[verb]}
+            {actionLabels[verb]}
           </button>
         ))}
       {action && <KeyActionDialog {...{ action, route, keyName, value }} onClose={() => setAction(undefined)} />}
@@ -195,9 +212,22 @@ function Actions({ target, route, keyName, value, reveal }: KeyProps) {
   );
 }
 
+// OrphanedDraft shows the unsaved text of a key of which etcd has no revision left.
+function OrphanedDraft({ target, keyName }: { target: string; keyName: Key }) {
+  const draft = editDrafts.get(target, keyName);
+  if (!draft) return null;
+  return (
+    <p class="note">
+      You have an unsaved text for this key. <CopyButton text={draft.text} label="Copy it" />{' '}
+      <button onClick={() => editDrafts.set(target, keyName)}>Discard</button>
+    </p>
+  );
+}
+
 function Notes({ target, route, keyName, value, onReveal: reveal }: KeyProps & { onReveal: () => void }) {
-  const isEditing = route.tab === 'edit' && (!value.lastRevision || !!getDraft(route.target, keyName));
+  const isEditing = route.tab === 'edit' && (!value.lastRevision || !!editDrafts.get(route.target, keyName));
   const oldRevision = route.tab === 'history' || isEditing ? undefined : (route.revision ?? value.lastRevision);
+  const showsValue = route.tab !== 'history' && route.tab !== 'bring-back';
   return (
     <>
       {oldRevision && (
@@ -211,8 +241,10 @@ function Notes({ target, route, keyName, value, onReveal: reveal }: KeyProps & {
                 Show the current value
               </a>
             )}
-            {!target.readOnly && value.bytes !== undefined && (
-              <button onClick={() => void startRestore(route.target, keyName, value)}>Bring it back…</button>
+            {route.tab !== 'bring-back' && canBringBack(target, value) && (
+              <a class="button" href={href(bringBackRoute(route.target, keyName, oldRevision))}>
+                Bring it back…
+              </a>
             )}
           </span>
         </p>
@@ -230,7 +262,7 @@ function Notes({ target, route, keyName, value, onReveal: reveal }: KeyProps & {
         </p>
       )}
       {value.note && <p class="note">{value.note}</p>}
-      {value.refusal && !value.revealToEdit && value.refusal !== value.note && route.tab !== 'history' && (
+      {value.refusal && !value.revealToEdit && value.refusal !== value.note && showsValue && (
         <p class="note quiet">
           {value.refusal}{' '}
           {value.editCommand && (

@@ -61,12 +61,36 @@ function viewRoute(target: Target, screen: string | undefined, { folder }: Route
   return { target: target.id, screen, folder: screen ? undefined : (target.start ?? '') };
 }
 
+// findUnrestrictedSource names the source of a view to which etcd's roles do not apply, if it has one.
+function findUnrestrictedSource(target: Target, route: Route) {
+  const screen = findView(target, route)?.screen;
+  if (screen === 'wal') return 'The Raft log';
+  if (target.past?.of.archive || (screen === 'history' && target.archive)) return 'The archive';
+}
+
+// findTitle names the etcd user only above a view that is limited to the keys of that user.
+export const findTitle = (target: Target, route: Route) =>
+  target.login && findUnrestrictedSource(target, route) ? target.login.clusterTitle : target.title;
+
+export function PermissionsNote({ target, route }: { target: Target; route: Route }) {
+  const { login } = target.past?.of ?? target;
+  const source = findUnrestrictedSource(target, route);
+  if (!login || !source) return null;
+  return (
+    <p class="permissions">
+      {source} has the keys of all users. Your permissions in Kubernetes give access to it, not those of the etcd user{' '}
+      {login.user}.
+    </p>
+  );
+}
+
 export function ViewLinks({ target, route }: { target: Target; route: Route }) {
   const current = findView(target, route)?.screen;
+  const title = findTitle(target, route);
   return (
     <>
-      <span class="target-title" title={target.title}>
-        {target.title}
+      <span class="target-title" title={title}>
+        {title}
       </span>
       <nav aria-label="Views">
         {offeredViews(target).map(({ screen, label }) => (

@@ -2,11 +2,12 @@
 
 import { useEffect, useState } from 'preact/hooks';
 import { getJson, type Target, targetPath } from './api';
+import type { WALPage } from './apitypes';
 import { ErrorPanel, Loading } from './components';
 import { formatKey, parseKey, toBase64 } from './keys';
 import { useRequest } from './request';
 import { href, navigate, type Route } from './route';
-import { EntryScreen, EntryState, Facts, RequestDetails, type WalPage } from './walentry';
+import { EntryScreen, EntryState, Facts, RequestDetails } from './walentry';
 
 const pageSize = 50;
 const followIntervalMs = 2000;
@@ -58,7 +59,7 @@ function EntryList({ route }: { route: Route }) {
     reload,
   } = useRequest(
     (signal) =>
-      getJson<WalPage>(targetPath(target, 'wal'), { member, before, prefix: toBase64(below), limit: pageSize }, signal),
+      getJson<WALPage>(targetPath(target, 'wal'), { member, before, prefix: toBase64(below), limit: pageSize }, signal),
     [target, member, before, below],
   );
   useEffect(() => {
@@ -133,7 +134,7 @@ function PrefixFilter({ route }: { route: Route }) {
   );
 }
 
-function EntryTable({ route, page }: { route: Route; page: WalPage }) {
+function EntryTable({ route, page }: { route: Route; page: WALPage }) {
   return (
     <>
       <Facts

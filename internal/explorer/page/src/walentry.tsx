@@ -2,7 +2,8 @@
 
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { getJson, type Target, targetPath, type Value } from './api';
+import { getJson, type Target, targetPath } from './api';
+import type { RaftlogEntry, RaftlogOperation, Value, WALPage } from './apitypes';
 import { ErrorPanel, formatSize, Loading } from './components';
 import { TextViewer } from './editor';
 import { formatKey, fromBase64, parentFolder } from './keys';
@@ -10,45 +11,13 @@ import { useRequest } from './request';
 import { href, type Route } from './route';
 import { detectLanguage, hexDump } from './text';
 
-type Operation = {
-  verb: string;
-  key?: string;
-  rangeEnd?: string;
-  truncated?: boolean;
-  detail?: string;
-  valueSize?: number;
-};
-type Entry = {
-  index: number;
-  term: number;
-  state: keyof typeof stateHints;
-  size: number;
-  type: string;
-  detail?: string;
-  user?: string;
-  operations?: Operation[];
-  omittedOperations?: number;
-};
-export type WalPage = {
-  memberID: string;
-  term: number;
-  lastIndex: number;
-  commitIndex: number;
-  older?: number;
-  torn?: string;
-  corruption?: string;
-  entries: Entry[];
-  value?: Value;
-  operation?: number;
-};
-
 const stateHints = {
   committed: 'A majority of the members has this entry. The log holds the request, not its result.',
   uncommitted: 'This member does not know yet that a majority has this entry. A new leader may overwrite it.',
   unknown: 'A snapshot from the leader, or damage, interrupted the log before this entry was committed.',
 };
 
-export const EntryState = ({ entry: { state } }: { entry: Entry }) => (
+export const EntryState = ({ entry: { state } }: { entry: RaftlogEntry }) => (
   <span class={state === 'committed' ? 'health good' : 'health'} title={stateHints[state]}>
     {state}
   </span>
@@ -68,7 +37,7 @@ export const Facts = ({ facts }: { facts: Record<string, ComponentChildren> }) =
   </dl>
 );
 
-type DetailsProps = { target: string; entry: Entry; selected?: number; onSelect?: (operation: number) => void };
+type DetailsProps = { target: string; entry: RaftlogEntry; selected?: number; onSelect?: (operation: number) => void };
 
 export function RequestDetails({ target, entry, selected, onSelect }: DetailsProps) {
   return (
@@ -93,7 +62,7 @@ export function RequestDetails({ target, entry, selected, onSelect }: DetailsPro
 }
 
 // KeyLink leads to the key. For a range or a truncated key, it leads to the folder.
-function KeyLink({ target, operation }: { target: string; operation: Operation }) {
+function KeyLink({ target, operation }: { target: string; operation: RaftlogOperation }) {
   const [key, end] = [fromBase64(operation.key ?? ''), fromBase64(operation.rangeEnd ?? '')];
   if (!key) return null;
   const folder = key.endsWith('/') ? key : parentFolder(key);
@@ -128,7 +97,7 @@ export function EntryScreen({ target, route }: { target: Target; route: Route })
     reload,
   } = useRequest(
     (signal) =>
-      getJson<WalPage>(
+      getJson<WALPage>(
         targetPath(target.id, 'wal'),
         { member: route.member, index: route.entry, operation, reveal },
         signal,

@@ -6,6 +6,7 @@ import { type ActiveMember, type ApiError, type Change, findTarget, streamEvents
 import { fromBase64, type Key, parentFolder, toBase64 } from './keys';
 import { notify } from './notification';
 import { currentRoute } from './route';
+import { onNewTimeline } from './timeline';
 import { getTree } from './tree';
 
 export type ReceivedChange = {
@@ -19,6 +20,11 @@ export type ReceivedChange = {
 
 // recentChanges lists the latest changes in the watched folder, newest first.
 export const recentChanges = signal<ReceivedChange[]>([]);
+
+// batchedChanges follows recentChanges with a short delay. Large views read it, so that they render once for a burst
+// of changes.
+export const batchedChanges = signal<ReceivedChange[]>([]);
+
 export const watchState = signal<'connecting' | 'live' | 'paused' | 'stopped'>('connecting');
 
 // watchFailure is the reason why the watch has stopped. It stays until a watch succeeds.
@@ -61,13 +67,22 @@ function scopeOfRoute() {
 const watchScope = signal('');
 let lastRevision = 0; // A new watch resumes after this revision, so that no change is missed.
 
+function forgetChanges() {
+  lastRevision = 0;
+  recentChanges.value = [];
+  batchedChanges.value = [];
+  watchFailure.value = undefined;
+}
+
 export function startWatching() {
+  onNewTimeline(() => {
+    forgetChanges();
+    restartWatch();
+  });
   effect(() => {
     const newScope = scopeOfRoute();
     if (newScope === watchScope.peek()) return;
-    lastRevision = 0;
-    recentChanges.value = [];
-    watchFailure.value = undefined;
+    forgetChanges();
     if (newScope.split(' ')[0] !== watchScope.peek().split(' ')[0]) activeMember.value = undefined;
     watchScope.value = newScope;
   });
@@ -99,7 +114,7 @@ function openWatch(target: string, prefix: string) {
     watchState.value = 'stopped';
     watchFailure.value = failure;
     activeMember.value = undefined;
-    if (['unavailable', 'compacted'].includes(failure.code))
+    if (['unavailable', 'compacted', 'hibernated', 'deleted'].includes(failure.code))
       timer = window.setTimeout(restartWatch, reconnectMilliseconds);
   });
   return () => {
@@ -163,4 +178,15 @@ function applyChange(target: string, { key, modified, created, deleted, more }: 
   tree.applyChange(change);
   tree.invalidate();
   recentChanges.value = [change, ...recentChanges.value].slice(0, maxRecentChanges);
+  scheduleBatch();
+}
+
+const batchMilliseconds = 100;
+let batchTimer = 0;
+
+function scheduleBatch() {
+  batchTimer ||= window.setTimeout(() => {
+    batchTimer = 0;
+    batchedChanges.value = recentChanges.peek();
+  }, batchMilliseconds);
 }

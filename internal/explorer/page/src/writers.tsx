@@ -1,11 +1,9 @@
-// Who has written a revision, and when. The types are those of keyspace.Writers.
+// Who has written a revision, and when.
 
 import { getJson, type Target, targetPath } from './api';
+import type { HistoryWriter as Writer, KeyspaceWriters as Writers } from './apitypes';
 import { formatTime } from './archive';
 import { useRequest } from './request';
-
-export type Writer = { user: string; address?: string; time: string; revokedLease?: boolean };
-export type Writers = { recorded: boolean; byRevision: Record<number, Writer | undefined>; problems?: string[] };
 
 // maxRevisions is history.MaxWriterRevisions.
 const maxRevisions = 256;

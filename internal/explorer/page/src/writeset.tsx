@@ -1,7 +1,9 @@
 // The preview of a set of changes, and the button that applies it.
 
+import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { sendJson, type Target, targetPath, type Value } from './api';
+import { sendJson, type Target, targetPath } from './api';
+import type { WriteDiff as Values, WritePreview } from './apitypes';
 import { ErrorPanel, formatCount, Loading } from './components';
 import { DiffViewer } from './editor';
 import { formatKey, fromBase64 } from './keys';
@@ -10,7 +12,6 @@ import { useRequest } from './request';
 import { detectLanguage, toDiffTexts } from './text';
 import {
   applyWrites,
-  type Effect,
   type Outcome,
   type PreviewedWrite,
   previewWrites,
@@ -25,6 +26,10 @@ type Props = {
   writes: Write[];
   // verb starts the label of the main button, as in "Import 3 keys".
   verb: string;
+  // skipChanged leaves a key that changes after the preview, and writes the others.
+  skipChanged?: boolean;
+  // renderOptions returns the controls above the list of a preview.
+  renderOptions?: (previewed: PreviewedWrite[]) => ComponentChildren;
   onApplied: () => void;
   onCancel: () => void;
 };
@@ -62,13 +67,24 @@ function Progress({ label, count, total }: { label: string; count: number; total
 
 const keyName = ({ write }: PreviewedWrite) => formatKey(fromBase64(write.key));
 
-function describeOutcome({ applied, uncertain }: Outcome, changes: PreviewedWrite[]) {
-  if (applied === changes.length)
-    return `${formatCount(applied, 'key')} ${changes.every(({ write }) => write.delete) ? 'deleted' : 'written'}.`;
+function describeSkipped(keys: string[]) {
+  const names = keys.slice(0, 10).map((key) => formatKey(fromBase64(key)));
+  const list = `${names.join(', ')}${keys.length > names.length ? ', …' : '.'}`;
+  return `Left ${formatCount(keys.length, 'key')} that changed, or whose lease ended, after the preview: ${list}`;
+}
+
+function describeOutcome({ applied, skipped, uncertain }: Outcome, changes: PreviewedWrite[]) {
+  const changed = applied - skipped.length;
+  if (applied === changes.length) {
+    const done = `${formatCount(changed, 'key')} ${changes.every(({ write }) => write.delete) ? 'deleted' : 'written'}.`;
+    return skipped.length ? `${done} ${describeSkipped(skipped)}` : done;
+  }
+
   if (!applied && !uncertain) return 'Nothing was changed.';
   return [
     applied &&
-      `Changed ${applied.toLocaleString('en')} of ${formatCount(changes.length, 'key')}, up to ${keyName(changes[applied - 1])}.`,
+      `Changed ${changed.toLocaleString('en')} of ${formatCount(changes.length, 'key')}, up to ${keyName(changes[applied - 1])}.`,
+    skipped.length && describeSkipped(skipped),
     uncertain && `${formatCount(uncertain, 'key')}, starting at ${keyName(changes[applied])}, may have been changed.`,
     'A new preview shows what is left.',
   ]
@@ -81,13 +97,15 @@ const warnBeforeUnload = (event: Event) => event.preventDefault();
 function PreviewedSet({
   target,
   verb,
+  skipChanged,
+  renderOptions,
   previewed,
   onApplied,
   onCancel,
   onRetry,
 }: Props & { previewed: PreviewedWrite[]; onRetry: () => void }) {
   const changes = useMemo(
-    () => previewed.filter(({ effect }) => effect !== 'unchanged' && effect !== 'refused'),
+    () => previewed.filter(({ effect }) => ['create', 'update', 'delete'].includes(effect)),
     [previewed],
   );
   const transactions = useMemo(() => toBatches(changes).length, [changes]);
@@ -103,14 +121,16 @@ function PreviewedSet({
     setApplied(0);
     cancelButton.current?.focus();
     addEventListener('beforeunload', warnBeforeUnload);
-    const result = await applyWrites(target.id, changes, controller.signal, setApplied);
+    const result = await applyWrites(target.id, changes, controller.signal, setApplied, skipChanged);
     removeEventListener('beforeunload', warnBeforeUnload);
     const isMounted = !!cancelButton.current;
-    if (isMounted && result.applied < changes.length) return setOutcome(result);
+    const isComplete = result.applied === changes.length && !result.skipped.length;
+    if (isMounted && !isComplete) return setOutcome(result);
     notify(describeOutcome(result, changes));
     if (isMounted) onApplied();
   };
   const isApplying = applied !== undefined && !outcome;
+  const hasEnded = outcome?.applied === changes.length;
   return (
     <section class="write-set" aria-label="Preview">
       {outcome?.failure && <ErrorPanel failure={outcome.failure} />}
@@ -121,15 +141,16 @@ function PreviewedSet({
       ) : (
         <>
           <StaleNote changes={changes} />
+          {renderOptions?.(previewed)}
           <WriteList target={target} previewed={previewed} />
-          <AtomicityNote transactions={transactions} />
+          <AtomicityNote {...{ transactions, skipChanged }} />
         </>
       )}
       <div class="buttons">
-        <button ref={cancelButton} onClick={isApplying ? () => controller.abort() : onCancel}>
+        <button ref={cancelButton} onClick={isApplying ? () => controller.abort() : hasEnded ? onApplied : onCancel}>
           {isApplying ? 'Stop' : outcome ? 'Close' : 'Cancel'}
         </button>
-        {outcome && (
+        {outcome && !hasEnded && (
           <button class="main" onClick={onRetry}>
             Preview again
           </button>
@@ -159,25 +180,30 @@ function StaleNote({ changes }: { changes: PreviewedWrite[] }) {
   );
 }
 
-function AtomicityNote({ transactions }: { transactions: number }) {
+function AtomicityNote({ transactions, skipChanged }: { transactions: number; skipChanged?: boolean }) {
   if (!transactions) return <p class="note">Nothing would change.</p>;
+
+  const skipNote = skipChanged && 'A key that changes before you confirm is left as it is.';
   return transactions === 1 ? (
     <p class="note">
-      <strong>Atomic:</strong> one transaction. If one of its keys changes before you confirm, nothing is applied.
+      <strong>Atomic:</strong> one transaction.{' '}
+      {skipNote || 'If one of its keys changes before you confirm, nothing is applied.'}
     </p>
   ) : (
     <p class="note warning">
       <strong>Not atomic:</strong> this takes {formatCount(transactions, 'transaction')}, and other clients see the
-      steps. It stops if a key has changed since this preview. Earlier transactions are not undone.
+      steps. {skipNote || 'It stops if a key has changed since this preview. Earlier transactions are not undone.'}
     </p>
   );
 }
 
 // The effects that destroy data are listed first.
-const effectLabels: [Effect, string][] = [
+const effectLabels: [WritePreview['effect'], string][] = [
   ['delete', 'to delete'],
   ['update', 'to overwrite'],
   ['create', 'to create'],
+  ['kept', 'written again since the comparison, and skipped'],
+  ['expired', 'whose lease has ended, and skipped'],
   ['refused', 'not allowed, and skipped'],
   ['unchanged', 'unchanged'],
 ];
@@ -213,7 +239,9 @@ function WriteRows({ target, rows }: { target: Target; rows: PreviewedWrite[] })
             aria-expanded={row === expanded}
             onClick={() => setExpanded(row === expanded ? undefined : row)}
           >
-            <bdi>{keyName(row)}</bdi>
+            <span>
+              <bdi>{keyName(row)}</bdi> {row.lease && <small>{row.lease}</small>}
+            </span>
           </button>
           {row === expanded && <WriteDiff target={target} write={toRequest(row)} />}
         </li>
@@ -233,7 +261,7 @@ function WriteRows({ target, rows }: { target: Target; rows: PreviewedWrite[] })
 export function WriteDiff({ target, write }: { target: Target; write: Write & { modified: number } }) {
   const [reveal, setReveal] = useState(false);
   const { result, failure } = useRequest(
-    () => sendJson<{ before?: Value; after?: Value }>('POST', targetPath(target.id, 'writes/diff'), write, { reveal }),
+    () => sendJson<Values>('POST', targetPath(target.id, 'writes/diff'), write, { reveal }),
     [target.id, write.key, write.modified, reveal],
   );
   if (failure) return <ErrorPanel failure={failure} />;

@@ -35,6 +35,8 @@ type restoreOptions struct {
 	source        *v1alpha1.BackupSelector
 	job           *v1alpha1.JobTemplate
 	backupSummary string
+	// state is what source selects in the archive, or nil if the operator must find that out.
+	state *backupformat.SelectedState
 	// backup is the EtcdBackup that source names, or nil.
 	backup *v1alpha1.EtcdBackup
 }
@@ -170,7 +172,7 @@ func (o *restoreOptions) resolve(ctx context.Context, sess *session.Session, c *
 	if selected.Point != nil && o.request.Moment.IsZero() {
 		selected.NameEndByTime(ctx)
 	}
-	o.backup, o.job = selected.Object, selected.JobTemplate()
+	o.backup, o.job, o.state = selected.Object, selected.JobTemplate(), selected.StateForDryRun()
 	o.source, o.backupSummary = selected.BackupSelector(), selected.Describe(time.Now())+adviseOnArchive(o.request, selected)
 	if p := selected.Point; p != nil && p.OtherHistory != "" && o.into != "" { // For a restore in place, the operator says this.
 		o.backupSummary += ". A later backup has another history, as after a volume was reverted. For that, use --backup " + p.OtherHistory

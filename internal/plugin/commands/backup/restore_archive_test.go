@@ -52,6 +52,10 @@ func TestRestoreMoment(t *testing.T) {
 		if t.Log(message); source != test.source || !strings.Contains(message, test.message) {
 			t.Errorf("got the source %s, want %s and %q", source, test.source, test.message)
 		}
+		selectsAsDryRunWould := test.recovery.Point == archived.Point
+		if (o.state != nil) != selectsAsDryRunWould || o.state != nil && (o.state.Base != base.Name || o.state.Point.Revision != 70) {
+			t.Errorf("the dry run of %s gets the state %+v", source, o.state)
+		}
 		if s, m := catalogs.LastSelection, test.request.Moment; !m.IsZero() && (!s.At.Equal(m.At) || s.Revision != m.Revision) {
 			t.Errorf("the Job was asked for %+v instead of %s", s, m)
 		}

@@ -43,7 +43,7 @@ func restoreInPlace(
 	if err := deleteStalePreviews(ctx, sess, c); err != nil {
 		return err
 	}
-	if proceed, err := confirmRestore(ctx, sess, r, options.backupSummary, confirmation); !proceed {
+	if proceed, err := confirmRestore(ctx, sess, r, options, confirmation); !proceed {
 		return err
 	}
 	if err := checkSameBackup(ctx, sess, options.backup); err != nil {

@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
@@ -20,10 +22,14 @@ import (
 
 // confirmRestore shows what r replaces, and reports whether to proceed. If the cluster's status has no timeline, as
 // after an interrupted restore, it sets the one that the operator previews.
-func confirmRestore(ctx context.Context, sess *session.Session, r *v1alpha1.EtcdRestore, backupSummary string, options session.ConfirmOptions) (bool, error) {
+func confirmRestore(ctx context.Context, sess *session.Session, r *v1alpha1.EtcdRestore, source restoreOptions, options session.ConfirmOptions) (bool, error) {
 	var effect string
 	if !options.Yes || options.DryRun || r.Spec.ReplacesClusterID == "" {
 		preview := r.DeepCopy()
+		if source.state != nil {
+			metav1.SetMetaDataAnnotation(&preview.ObjectMeta, backupformat.AnnotationSelectedState, source.state.Encode())
+		}
+
 		var err error
 		if effect, err = previewRestore(ctx, sess, preview); err != nil {
 			return false, err
@@ -36,7 +42,7 @@ func confirmRestore(ctx context.Context, sess *session.Session, r *v1alpha1.Etcd
 	if namesMoment(r.Spec.Backup) {
 		label = "Restores"
 	}
-	output.PrintParagraph(&description, label, backupSummary)
+	output.PrintParagraph(&description, label, source.backupSummary)
 	output.PrintParagraph(&description, "Effect", effect)
 	if proceed, err := sess.Confirm(ctx, options, description.String()); !proceed || options.Yes || r.Spec.Source != v1alpha1.RestoreSourceSurvivor {
 		return proceed, err
@@ -66,7 +72,8 @@ func previewRestore(ctx context.Context, sess *session.Session, r *v1alpha1.Etcd
 			return "", true, nil
 		case c.Reason == string(reason.DryRunBlocked): // The operator repeats a blocked dry run, and the wait ends only if this lasts.
 			elapsed := time.Since(start).Round(time.Second)
-			return "", false, exit.Errorf(exit.Stalled, "the dry run is still blocked after %s, so nothing was done. %s", elapsed, explainRestore(r, c.Type, true))
+			cause := diagnosis.ForDisplay(r.Status.Conditions, r.Status.Diagnoses, c.Type).Cause
+			return cause, false, exit.Errorf(exit.Stalled, "the dry run is still blocked after %s, so nothing was done. %s", elapsed, explainRestore(r, c.Type, true))
 		case r.Status.Progress != nil && r.Status.Progress.Activity != "":
 			return line.Format("", &r.Status.Progress.Progress), false, checkRestoreNotStalled(r, true)
 		default:

@@ -40,7 +40,7 @@ func waitForRestore(ctx context.Context, sess *session.Session, w session.WaitOp
 		defer func() { bar.Erase(); sess.Out = file }()
 	}
 	start := time.Now()
-	progress := &restoreProgress{out: sess.Out, bar: bar, stepStart: start}
+	progress := &restoreProgress{sess: sess, bar: bar, stepStart: start}
 	return sess.WaitForObject(ctx, r, w.NeverSilent(), detachMessage, func(context.Context) (string, bool, error) {
 		if r.Status.ObservedGeneration < r.Generation {
 			return session.UnobservedHint(start), false, nil
@@ -51,7 +51,7 @@ func waitForRestore(ctx context.Context, sess *session.Session, w session.WaitOp
 
 // restoreProgress shows the progress of one EtcdRestore.
 type restoreProgress struct {
-	out          io.Writer
+	sess         *session.Session
 	bar          *output.Bar
 	printedSteps int
 	percent      int
@@ -72,7 +72,8 @@ func (p *restoreProgress) update(r *v1alpha1.EtcdRestore, now time.Time) string 
 		step, stepPercent = slices.Index(restoreSteps, current.Step), int(current.Percent)
 	}
 	for ; p.printedSteps <= step; p.printedSteps++ {
-		fmt.Fprintf(p.out, "%s  [%d/%d] %s\n", now.Format(time.TimeOnly), p.printedSteps+1, len(restoreSteps), stepTitles[r.Spec.Source][p.printedSteps])
+		title := stepTitles[r.Spec.Source][p.printedSteps]
+		p.sess.PrintLinef(p.sess.Out, "%s  [%d/%d] %s", now.Format(time.TimeOnly), p.printedSteps+1, len(restoreSteps), title)
 		p.stepStart, p.explanations = now, 0
 	}
 	p.percent = max(p.percent, (100*step+stepPercent)/len(restoreSteps))

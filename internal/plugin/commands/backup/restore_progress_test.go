@@ -8,10 +8,16 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/plugin/session"
 )
+
+func newRestoreProgress(out io.Writer, bar *output.Bar) *restoreProgress {
+	return &restoreProgress{sess: session.New(genericiooptions.IOStreams{Out: out}), bar: bar}
+}
 
 // TestRestoreProgress verifies that a restore prints a few lines, although the operator's message changes every second.
 func TestRestoreProgress(t *testing.T) {
@@ -23,7 +29,7 @@ Restoring: 60% copied.
 `
 	var plain, terminal strings.Builder
 	bar := &output.Bar{Terminal: &terminal}
-	for _, p := range []*restoreProgress{{out: &plain, bar: &output.Bar{Terminal: io.Discard}}, {out: bar, bar: bar}} {
+	for _, p := range []*restoreProgress{newRestoreProgress(&plain, &output.Bar{Terminal: io.Discard}), newRestoreProgress(bar, bar)} {
 		r := newRestore("back", "Restoring", metav1.ConditionFalse)
 		r.Status.Progress = &v1alpha1.RestoreProgress{Step: v1alpha1.RestoreStepChecking}
 		for second := range int32(46) {
@@ -32,7 +38,7 @@ Restoring: 60% copied.
 			}
 			r.Status.Conditions[0].Message = fmt.Sprintf("%d%% copied.", r.Status.Progress.Percent)
 			if message := p.update(r, time.Unix(int64(second), 0).UTC()); message != "" {
-				fmt.Fprintln(p.out, message)
+				fmt.Fprintln(p.sess.Out, message)
 			}
 		}
 	}
@@ -49,7 +55,7 @@ Restoring: 60% copied.
 }
 
 func TestRestoreShowsCopy(t *testing.T) {
-	p, r := &restoreProgress{out: io.Discard, bar: &output.Bar{Terminal: io.Discard}}, newRestore("back", "Restoring", metav1.ConditionFalse)
+	p, r := newRestoreProgress(io.Discard, &output.Bar{Terminal: io.Discard}), newRestore("back", "Restoring", metav1.ConditionFalse)
 	r.Status.Progress = &v1alpha1.RestoreProgress{
 		Step: v1alpha1.RestoreStepRestoring, Progress: v1alpha1.Progress{Percent: 25, CopiedBytes: 1 << 30, TotalBytes: 4 << 30, RemainingSeconds: 45},
 	}

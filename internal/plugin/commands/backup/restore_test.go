@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
@@ -293,25 +294,28 @@ func TestDryRunIgnoresMessages(t *testing.T) {
 	}
 }
 
-// TestDryRunOutlastsSlowMember verifies that a dry run waits for the operator's next result, and does not print the advice of the first.
+// TestDryRunOutlastsSlowMember verifies that a dry run waits for the operator's next result, and prints only the cause of the first.
 func TestDryRunOutlastsSlowMember(t *testing.T) {
 	c := newFormedCluster()
-	var setResult func(reason.Reason, string)
+	var setResult func(reason.Reason, string, ...advice.Advice)
 	sess := plugintest.NewSession(t, func(api client.Client, o client.Object) {
 		r := o.(*v1alpha1.EtcdRestore)
-		setResult = func(result reason.Reason, message string) {
+		setResult = func(result reason.Reason, message string, given ...advice.Advice) {
 			r.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, string(result), message)}
+			r.Status.Diagnoses = plugintest.Advise(r.Status.Conditions, map[string][]advice.Advice{v1alpha1.ConditionComplete: given})
 			plugintest.Must(t, api.Status().Update(t.Context(), r))
 		}
-		setResult(reason.DryRunBlocked, "demo-1: no answer in time. Declare it lost.")
+		setResult(reason.DryRunBlocked, "demo-1: no answer in time.", advice.ShowStatus)
 	}, c)
 	sess.ErrOut = plugintest.WriterFunc(func(line string) {
 		fmt.Fprint(sess.Out, line)
 		setResult(reason.DryRun, "All is replaced.")
 	})
 	plugintest.Must(t, restoreInPlace(t.Context(), sess, c, fromFirstBackup, session.ConfirmOptions{DryRun: true}, session.WaitOptions{Wait: true}))
-	if printed := fmt.Sprint(sess.Out); !strings.Contains(printed, "Checking again") || !strings.Contains(printed, "All is") || strings.Contains(printed, "lost") {
-		t.Errorf("got output %q", printed)
+
+	plugintest.RequireOutput(t, &session.Session{IOStreams: genericiooptions.IOStreams{Out: sess.Out}}, "Checking again", "no answer in time", "All is")
+	if printed := fmt.Sprint(sess.Out); strings.Contains(printed, "quorate") {
+		t.Errorf("the output has advice: %q", printed)
 	}
 }
 

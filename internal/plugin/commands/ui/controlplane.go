@@ -42,13 +42,14 @@ func serveControlPlane(ctx context.Context, sess *session.Session, options uiOpt
 
 // withControlPlanePod starts the explorer's pod, calls use with its link on a local port, and deletes the pod.
 func withControlPlanePod(ctx context.Context, sess *session.Session, options uiOptions, name string, use func(*corev1.Pod, *url.URL) error) error {
-	nodes, err := sess.Clientset.CoreV1().Nodes().List(ctx, metav1.ListOptions{LabelSelector: controlPlaneLabel})
-	if err != nil {
+	nodes := &corev1.NodeList{}
+	if err := sess.List(ctx, nodes, client.HasLabels{controlPlaneLabel}); err != nil {
 		return err
 	}
 	if len(nodes.Items) == 0 {
-		return fmt.Errorf("this Kubernetes cluster has no control-plane nodes. The etcd of a managed control plane is not accessible. " +
-			"--control-plane works on minikube, kind and kubeadm")
+		return fmt.Errorf("no node has the label %s, so no pod can reach the etcd of this Kubernetes. "+
+			"A managed control plane runs outside of the nodes, and so does that of `make demo`. "+
+			"--control-plane works on minikube, kind and kubeadm, and with `make demo CLUSTER=kind`", controlPlaneLabel)
 	}
 	pod, err := newControlPlanePod(name, options.etcd.Image, options.certificateDir(nodes.Items[0]))
 	if err != nil {

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -26,5 +27,17 @@ func TestControlPlanePod(t *testing.T) {
 		if difference := cmp.Diff(want.Spec, pod.Spec); difference != "" || pod.Namespace != want.Namespace || pod.Name != "mine" {
 			t.Errorf("the pod differs from the overlay %s: %s %s", overlay, pod.Namespace, difference)
 		}
+	}
+}
+
+// TestControlPlaneWithoutNode verifies that the message is also true for the demo, whose control plane is not managed.
+func TestControlPlaneWithoutNode(t *testing.T) {
+	worker := &corev1.Node{}
+	worker.Name = "node-1"
+	sess := plugintest.NewSession(t, nil, worker)
+
+	err := serveControlPlane(t.Context(), sess, uiOptions{})
+	if err == nil || !strings.Contains(err.Error(), controlPlaneLabel) || !strings.Contains(err.Error(), "make demo CLUSTER=kind") {
+		t.Errorf("got %v", err)
 	}
 }

@@ -100,7 +100,7 @@ func serveSelected(ctx context.Context, sess *session.Session, options uiOptions
 func prependSnapshot(file *snapshot.File, title string, clusters []explorer.ResolvedTarget) []explorer.ResolvedTarget {
 	target := explorer.Target{
 		ID: snapshotTargetID, Title: title, CanReveal: true, ReadOnly: "This is a snapshot. The explorer never changes it.",
-		Snapshot: &explorer.Snapshot{Revision: file.Revision, Keys: file.Keys, Size: file.Size, Verified: file.Verified},
+		Snapshot: &explorer.Snapshot{Revision: file.Revision, Keys: file.Keys, Size: file.Size, Verified: file.Verified, MemberIDs: file.MemberIDs},
 	}
 	if len(clusters) > 0 {
 		target.Snapshot.Cluster = clusters[0].ID

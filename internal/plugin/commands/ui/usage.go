@@ -64,14 +64,14 @@ func runUsage(ctx context.Context, sess *session.Session, args []string, options
 	}
 	out := sess.Out
 	sess.Out = sess.ErrOut // Only the report goes to stdout.
-	bar := output.NewBar(sess.ErrOut)
+	progress := output.NewProgress(sess.ErrOut, "Scanned", session.ProgressInterval)
 	var latest *explorer.UsageReport
 	err := scanUsage(ctx, sess, args, options, func(report explorer.UsageReport) error {
 		latest = &report
-		bar.Set(int(100 * report.Keys / max(1, report.TotalKeys)))
+		progress.Report(report.Keys, report.TotalKeys)
 		return nil
 	})
-	bar.Erase()
+	progress.Erase()
 	if apiErr, ok := errors.AsType[*explorer.Error](err); ok && (apiErr.Code == explorer.CodeDenied || apiErr.Code == explorer.CodeCompacted) {
 		err = fmt.Errorf("%w To scan only some keys, use --prefix", err)
 	}

@@ -139,6 +139,9 @@ func printChanges(out io.Writer, report historyReport) {
 		case change.Deleted:
 			operation = "delete"
 		}
+		if change.Discarded {
+			operation += " (discarded by a restore)"
+		}
 		if change.Keys > 1 {
 			keys += " to " + formatKey(string(change.LastKey))
 		}
@@ -215,6 +218,10 @@ func printSearchEnd(sess *session.Session, s *historySearch) {
 	case !s.isExhausted && s.ArchiveProblem != "" && s.First-1 <= s.source.Oldest:
 		fmt.Fprintf(sess.Out, "The changes up to revision %d are not listed, because etcd has compacted them.\n", s.First-1)
 	case !s.isExhausted:
+		if s.isOutOfTime() && len(s.Changes) < s.options.limit {
+			fmt.Fprintf(sess.Out, "The search of the archive has stopped after %s. With --since, it has no time limit.\n", archiveSearchDuration)
+		}
+
 		since := ""
 		if !s.options.since.IsZero() {
 			since = output.FormatFlag("--since", backupformat.FormatMoment(s.options.since))

@@ -49,9 +49,10 @@ func suggestRevert(ctx context.Context, source *keysource.Past, changes []timedC
 	}
 }
 
+// selectLargestFirst omits the changes that a restore has undone already.
 func selectLargestFirst(changes []timedChange, match func(history.Change) bool) (selected []history.Change) {
 	for _, c := range changes {
-		if match(c.Change) {
+		if match(c.Change) && !c.Discarded {
 			selected = append(selected, c.Change)
 		}
 	}

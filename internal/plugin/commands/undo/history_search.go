@@ -195,7 +195,11 @@ func resolveEtcdUsers(ctx context.Context, sess *session.Session, changes []time
 }
 
 func (s *historySearch) isDone() bool {
-	return s.First-1 <= max(s.floor, s.Oldest) || len(s.Changes) >= s.options.limit || !s.deadline.IsZero() && time.Now().After(s.deadline)
+	return s.First-1 <= max(s.floor, s.Oldest) || len(s.Changes) >= s.options.limit || s.isOutOfTime()
+}
+
+func (s *historySearch) isOutOfTime() bool {
+	return !s.deadline.IsZero() && time.Now().After(s.deadline)
 }
 
 func (s *historySearch) searchSource(source rangeSource, list func(revision int64) (query.Changes, error)) error {

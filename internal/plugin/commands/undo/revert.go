@@ -215,7 +215,7 @@ func printOutcome(sess *session.Session, outcome explorer.RevertOutcome, planned
 	case planned:
 		fmt.Fprintf(sess.Out, "Wrote %s.\n", formatKeyCount(written))
 	default:
-		fmt.Fprintf(sess.Out, "Wrote %d of %s, in order, up to %s.\n", written, formatKeyCount(planned), formatKey(outcome.Written[written-1].Key))
+		fmt.Fprintf(sess.Out, "Wrote %d of %s.\n", written, formatKeyCount(planned))
 	}
 	var uncertain []string
 	for _, w := range outcome.Uncertain {

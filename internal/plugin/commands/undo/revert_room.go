@@ -50,9 +50,9 @@ func checkRoom(ctx context.Context, source *keysource.Past, plan *explorer.Rever
 // applyAcrossAlarms applies the plan. Once the database was full, the plan may have the only copy of the values, so the
 // function retries until ctx ends.
 func applyAcrossAlarms(ctx context.Context, source *keysource.Past, plan *explorer.RevertPlan) (explorer.RevertOutcome, error) {
-	bar := output.NewBar(source.Session.ErrOut)
-	defer bar.Erase()
-	onProgress := func(written int) { bar.Set(100 * written / len(plan.Writes)) }
+	progress := output.NewProgress(source.Session.ErrOut, "Wrote", session.ProgressInterval)
+	defer progress.Erase()
+	onProgress := func(written int) { progress.Report(int64(written), int64(len(plan.Writes))) }
 	outcome, err := plan.Apply(ctx, source.Client, onProgress)
 	if !errors.Is(err, rpctypes.ErrNoSpace) {
 		return outcome, err
@@ -60,7 +60,7 @@ func applyAcrossAlarms(ctx context.Context, source *keysource.Past, plan *explor
 	for reported := ""; err != nil; err = plan.Resume(ctx, source.Client, &outcome, onProgress) {
 		if ctx.Err() == nil && reported != err.Error() {
 			reported = err.Error()
-			bar.Erase()
+			progress.Erase()
 			fmt.Fprintf(source.Session.ErrOut, "Waiting until etcd accepts writes again (%s). Do not interrupt this command: after a compaction, "+
 				"it may have the only copy of the remaining values. See %s\n", reported, output.DocsURL("maintenance.md#recovering-from-a-full-database"))
 		}
