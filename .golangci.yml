@@ -280,9 +280,12 @@ linters:
             - {pkg: net, desc: "the decision is pure"}
             - {pkg: os, desc: "the decision is pure"}
         member-filter:
-          files: ["**/internal/member/filter/*.go", "!$test"]
+          files: ["**/internal/member/filter/*.go", "**/internal/member/filter/*/*.go", "!$test"]
           list-mode: lax
-          allow: [github.com/quorate/quorate/internal/member/clientconn, github.com/quorate/quorate/internal/member/etcdline]
+          allow:
+            - github.com/quorate/quorate/internal/member/clientconn
+            - github.com/quorate/quorate/internal/member/etcdline
+            - github.com/quorate/quorate/internal/member/filter/
           deny:
             - {pkg: github.com/quorate/quorate/internal/member$, desc: "imports point down"}
             - {pkg: github.com/quorate/quorate/internal/member/, desc: "imports point down"}
@@ -294,6 +297,16 @@ linters:
             - github.com/quorate/quorate/internal/member/filter
             - github.com/quorate/quorate/internal/member/memberapi
             - github.com/quorate/quorate/internal/member/volume
+          deny:
+            - {pkg: github.com/quorate/quorate/internal/member$, desc: "imports point down"}
+            - {pkg: github.com/quorate/quorate/internal/member/, desc: "imports point down"}
+        member-crosscheck:
+          files: ["**/internal/member/crosscheck/*.go", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/quorate/quorate/internal/member/dbscan
+            - github.com/quorate/quorate/internal/member/memberapi
+            - github.com/quorate/quorate/internal/member/peercall
           deny:
             - {pkg: github.com/quorate/quorate/internal/member$, desc: "imports point down"}
             - {pkg: github.com/quorate/quorate/internal/member/, desc: "imports point down"}
@@ -325,7 +338,7 @@ linters:
           deny:
             - {pkg: github.com/quorate/quorate/internal/plugin/commands, desc: "only the root command imports commands"}
         explorer:
-          files: ["**/*.go", "!**/internal/explorer/**/*.go", "!**/internal/explorer/*.go", "!**/cmd/explorer/*.go", "!**/internal/plugin/**", "!**/cmd/kubectl-quorate/*.go", "!**/test/**/*.go", "!$test"]
+          files: ["**/*.go", "!**/internal/explorer/**/*.go", "!**/internal/explorer/*.go", "!**/cmd/explorer/*.go", "!**/internal/plugin/**", "!**/cmd/kubectl-quorate/*.go", "!**/test/**/*.go", "!**/hack/pagetypes/*.go", "!$test"]
           deny:
             - {pkg: github.com/quorate/quorate/internal/explorer, desc: "the explorer is no part of the operator"}
             - {pkg: github.com/quorate/quorate/internal/explorer/keyspace, desc: "the operator never looks at keys"}
@@ -343,7 +356,7 @@ linters:
           deny:
             - {pkg: github.com/robfig/cron, desc: "only timetable reads cron expressions: the library is wrong where clocks are put forward and back"}
         clientv3:
-          files: ["**/*.go", "!**/internal/lib/etcdclient/*.go", "!**/internal/lib/etcdclient/**/*.go", "!**/internal/explorer/keyspace/*.go", "!**/internal/member/filter/locks.go", "!**/hack/**/*.go", "!**/test/**/*.go", "!$test"]
+          files: ["**/*.go", "!**/internal/lib/etcdclient/*.go", "!**/internal/lib/etcdclient/**/*.go", "!**/internal/explorer/keyspace/*.go", "!**/internal/member/filter/locks.go", "!**/internal/member/filter/observers.go", "!**/hack/**/*.go", "!**/test/**/*.go", "!$test"]
           deny:
             - {pkg: go.etcd.io/etcd/client/v3, desc: "only etcdclient speaks to etcd, and keyspace, which is not part of the operator"}
   exclusions:

@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	builders "github.com/quorate/quorate/internal/operator/resource"
@@ -86,6 +87,34 @@ func TestRestoreFromArchive(t *testing.T) {
 	updateStatus(t, c)
 	if f.wantRestoreCondition(r, "Complete", "up to "+reachedTime+", revision 90"); r.Status.Reached == nil || r.Status.Reached.Revision != 90 {
 		t.Errorf("the status is %+v", r.Status)
+	}
+}
+
+// TestDryRunOfSelectedState verifies that the plugin's selection saves the dry run its Job, and has no effect on the real restore.
+func TestDryRunOfSelectedState(t *testing.T) {
+	t.Parallel()
+	f := newClusterFixture(t, 3, nil)
+	for _, a := range f.agents {
+		a.updateReport(func(r *memberapi.Report) { r.Etcd.Revision = 100 })
+	}
+
+	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}, Spec: v1alpha1.EtcdRestoreSpec{
+		ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, ReplacesClusterID: clusterID.String(), DryRun: true,
+		Backup: &v1alpha1.BackupSelector{StoreName: f.createStore(mainStore, "volume://backups").Name, Revision: 70},
+	}}
+	selected := backupformat.SelectedState{Base: "prod/demo/base.u1", Timeline: clusterID, Point: *mergedResult(70, "").Fetch.Point}
+	r.Annotations = map[string]string{backupformat.AnnotationSelectedState: selected.Encode()}
+	create(t, r)
+	for _, want := range []string{"archive up to " + reachedTime + " (revision 70)", "lost: 30 revisions"} {
+		f.wantRestoreCondition(r, "DryRun", want)
+	}
+
+	r.Spec.DryRun = false
+	update(t, r)
+	c := f.settle(t, f.cluster)
+	request := backuppod.RequestOf(getAs[batchv1.Job](t, keyIn(f.cluster, builders.VerificationJobName(r.Name))))
+	if c.Status.Record.Restore != nil || request.Selection.IsNamed() {
+		t.Errorf("the restore has the record %+v, and verifies %+v", c.Status.Record.Restore, request.Selection)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/handoff"
 	"github.com/quorate/quorate/internal/backup/job"
 	"github.com/quorate/quorate/internal/backup/stream"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/version"
 )
 
@@ -28,6 +29,10 @@ func (o *operation) save(ctx context.Context, st job.Store) (err error) {
 	if o.Save.AwaitApproval {
 		options.SnapshotPath = filepath.Join(o.Paths.Scratch, handoff.SnapshotFile)
 	}
+
+	var differing etcd.MemberName
+	options.OnDifference = func(name etcd.MemberName) { differing = name }
+
 	var saved job.SaveResult
 	err = o.withSource(ctx, func(source job.Source) (err error) {
 		saved, err = job.Save(ctx, source, st, options)
@@ -39,7 +44,7 @@ func (o *operation) save(ctx context.Context, st job.Store) (err error) {
 	if err != nil {
 		return err
 	}
-	o.result.Save = backupformat.SaveResult{Manifest: &saved.Manifest, Existing: saved.Existing}
+	o.result.Save = backupformat.SaveResult{Manifest: &saved.Manifest, Existing: saved.Existing, Differing: differing}
 	o.result.Location = st.URL(saved.Manifest.DataKey())
 	if o.result.Save.NameReused, err = job.IsNameReused(ctx, st, options.Name); err != nil { // the backup is complete nevertheless
 		o.log.Warn("cannot look for earlier backups of this name", "error", err.Error())

@@ -7,6 +7,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"os/signal"
 	"strings"
@@ -66,7 +67,8 @@ func run(args []string) int {
 		return 2
 	}
 	ctx := handleStopSignals(m)
-	go member.FollowMemoryLimit(ctx)
+	go member.TuneCollector(ctx)
+	m.ResolvePeers(context.WithoutCancel(ctx), net.DefaultResolver) // A member that hands over needs its peers most.
 	if err := m.Run(ctx); err != nil {
 		log.Error("member failed", zap.Error(err))
 		return 1

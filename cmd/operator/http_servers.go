@@ -7,6 +7,7 @@ import (
 	"log"
 	"net"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
@@ -24,11 +25,7 @@ const disabledAddress = "0"
 // addHTTPServers adds the probe and metrics servers to the manager. The manager's built-in servers are not used
 // because they have no limits: any pod could exhaust the operator's memory through them.
 func addHTTPServers(mgr manager.Manager, o *options) error {
-	probes := http.NewServeMux()
-	for _, path := range []string{"GET /healthz", "GET /readyz"} {
-		probes.HandleFunc(path, func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "ok") })
-	}
-	if err := addHTTPServer(mgr, "probes", o.probeAddress, probes, nil); err != nil {
+	if err := addHTTPServer(mgr, "probes", o.probeAddress, newProbeHandler(http.StatusOK), nil); err != nil {
 		return err
 	}
 	handler := promhttp.HandlerFor(metrics.Registry, promhttp.HandlerOpts{})
@@ -48,21 +45,41 @@ func addHTTPServers(mgr manager.Manager, o *options) error {
 	return addHTTPServer(mgr, "metrics", o.metricsAddress, routes, tlsConfig)
 }
 
+// newProbeHandler reports that the operator is alive, and answers the readiness probe with a status code.
+func newProbeHandler(readiness int) http.Handler {
+	probes := http.NewServeMux()
+	probes.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "ok") })
+	probes.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(readiness)
+		_, _ = io.WriteString(w, strings.ToLower(http.StatusText(readiness)))
+	})
+	return probes
+}
+
 func addHTTPServer(mgr manager.Manager, name, address string, handler http.Handler, tlsConfig *tls.Config) error {
 	if address == disabledAddress {
 		return nil
 	}
+	server, err := newHTTPServer(name, address, handler, tlsConfig)
+	if err != nil {
+		return err
+	}
+	return mgr.Add(server)
+}
+
+// newHTTPServer returns a server that listens, and does not serve yet. tlsConfig may be nil.
+func newHTTPServer(name, address string, handler http.Handler, tlsConfig *tls.Config) (*manager.Server, error) {
 	listener, err := net.Listen("tcp", address)
 	if err != nil {
-		return fmt.Errorf("listen for %s: %w", name, err)
+		return nil, fmt.Errorf("listen for %s: %w", name, err)
 	}
 	if tlsConfig != nil {
 		listener = tls.NewListener(listener, tlsConfig)
 	}
-	return mgr.Add(&manager.Server{Name: name, Listener: listener, ShutdownTimeout: new(time.Second), Server: bounds.LimitServer(&http.Server{
+	return &manager.Server{Name: name, Listener: listener, ShutdownTimeout: new(time.Second), Server: bounds.LimitServer(&http.Server{
 		Handler: handler, ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second, IdleTimeout: 90 * time.Second,
 		ErrorLog: log.New(io.Discard, "", 0), // Untrusted clients must not be able to flood the log.
-	})})
+	})}, nil
 }
 
 // newSelfSignedTLSConfig returns a TLS configuration with a self-signed certificate. It does not offer HTTP/2, which

@@ -42,6 +42,12 @@ func runManager(ctx context.Context, o *options) error {
 	config.QPS, config.Burst = 200, 400 // API Priority and Fairness on the server is the effective limit.
 	config.Wrap(fault.Kubernetes)
 	config.Wrap(bounds.WrapTransport)
+
+	if err := awaitAPIServer(ctx, config, o); ctx.Err() != nil {
+		return nil // A stop is no failure.
+	} else if err != nil {
+		return err
+	}
 	if err := checkKubernetesVersion(config); err != nil {
 		return err
 	}

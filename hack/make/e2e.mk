@@ -14,7 +14,7 @@ e2e_members := $(other_etcd_releases:%=$(images_dir)/member-%.tar)
 # Long tests that other tests cover fully or in part. They run only in `make soak` or with RUN=TestX.
 e2e_long := OlderMinorVersions|ScaleToNine|UpgradePatch|Downgrade37to36|QuorumLossSurvivor|VolumeGrows|BackupBadStore|Retention|OperatorKilled|RestoreInterrupted|Release
 # These tests need exclusive use of the Kubernetes, and mostly wait. `make test-all` runs them in parallel with the stages that do not use it.
-e2e_waiting := NoDefaultStorageClass|HostileMember|InstallYAML|Cordon|NodeRemoved|NodePoolSwap|DrainOfJoiningMember|UnreachableIsNotDead|QuorumLost|NodeStopped|OperatorNodeLost|NodeOutOfService|RolloutWithOneMemberAway|Spread|SpreadSelectsNothing|WakeDisplaced|UninstallWithBackups|PrintedCommandsCureNodes
+e2e_waiting := EvictionsBehindDNSCache|LargeReadsKillNoMember|RolloutBehindResettingService|NoDefaultStorageClass|HostileMember|InstallYAML|Cordon|NodeRemoved|NodePoolSwap|DrainOfJoiningMember|UnreachableIsNotDead|QuorumLost|NodeStopped|OperatorNodeLost|NodeOutOfService|RolloutWithOneMemberAway|Spread|SpreadSelectsNothing|WakeDisplaced|UninstallWithBackups|PrintedCommandsCureNodes
 e2e_which = $(if $(RUN),-run "$(RUN)",-skip '^Test($(e2e_long))$$')
 # TestCrashSweep writes its results to this file, because the output of a passing test is not shown.
 e2e_sweep := $(images_dir)/crashsweep.json
@@ -242,8 +242,8 @@ fleet-programs: kubernetes-programs $(images_dir)/bin/operator
 
 bench: $(if $(findstring fleet,$(or $(BENCH_ONLY),fleet)),fleet-programs)
 
-# The benchmarks of the archive, the explorer, the gateway, the neighbour, requests and the fleet run their servers on the host, and need no images.
-ifeq ($(filter $(BENCH_ONLY),archive explorer gateway neighbour requests fleet size-chart),)
+# The benchmarks of the archive, the explorer, the gateway, the neighbour, requests, revert and the fleet run their servers on the host, and need no images.
+ifeq ($(filter $(BENCH_ONLY),archive explorer gateway neighbour requests revert fleet size-chart),)
 .PHONY: bench
 bench: bench-load
 endif

@@ -73,7 +73,7 @@ $(images_dir)/%.tar: $(images_dir)/bin/% $(images_dir)/%.ref | images-tool
 # The member builds against three etcd minor versions (release lines). The root go.mod has the newest, and hack/etcd has the other two.
 
 lines := $(sort $(patsubst hack/etcd/%/go.mod,%,$(wildcard hack/etcd/*/go.mod)))
-lines_packages := ./internal/member $(addprefix ./internal/member/,boot control dbscan etcdline filter restore server volume) ./cmd/member
+lines_packages := ./internal/member $(addprefix ./internal/member/,boot control crosscheck dbscan etcdline filter/... restore server volume) ./cmd/member
 lines_flags = -modfile=hack/etcd/$$line/go.mod -tags=etcd$${line/./}
 
 .PHONY: member-image

@@ -17,7 +17,6 @@ import (
 	"testing"
 	"time"
 
-	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 
@@ -30,7 +29,7 @@ import (
 const droppedWriteTimeout = 10 * time.Second
 
 // startBusyWriters starts 64 writers, which share one connection to each pod.
-func startBusyWriters(t *testing.T, pods ...*pod) *writers {
+func startBusyWriters(t *testing.T, pods ...*pod) *writerGroup {
 	var clients []*clientv3.Client
 	for _, p := range pods {
 		clients = append(clients, p.etcd())
@@ -39,7 +38,7 @@ func startBusyWriters(t *testing.T, pods ...*pod) *writers {
 }
 
 // requireNoFailedWrite lets the writes in flight end, and requires that all have succeeded.
-func (w *writers) requireNoFailedWrite(t *testing.T) {
+func (w *writerGroup) requireNoFailedWrite(t *testing.T) {
 	t.Helper()
 	w.finish()
 	t.Logf("%d writes, the longest took %v", len(w.keys), w.longest)
@@ -48,7 +47,7 @@ func (w *writers) requireNoFailedWrite(t *testing.T) {
 	}
 }
 
-func (w *writers) awaitMoreWrites(t *testing.T) {
+func (w *writerGroup) awaitMoreWrites(t *testing.T) {
 	t.Helper()
 	before := w.ackCount()
 	waitFor(t, "more writes", func() bool { return w.ackCount() > before+200 })
@@ -122,35 +121,6 @@ func TestHandoverWithSlowFollower(t *testing.T) {
 	w.requireNoFailedWrite(t)
 	if !asked.Load() {
 		t.Error("the leader has not waited for the follower")
-	}
-}
-
-// TestHandoverWaitsForNames verifies that the leadership stays while members cannot reach each other by name, and that a stopped
-// member is not waited for. A wrong port stands in for a stale DNS record.
-func TestHandoverWaitsForNames(t *testing.T) {
-	t.Parallel()
-	pods, processes := spawnFormedCluster(t, withSettings("election-timeout=3000"))
-	leader, followers := waitForLeader(t, pods)
-	successor, restarted := followers[0].report().Etcd.MemberID, followers[1]
-	processes[restarted].terminate(t)
-	restarted.config.Listen.Probe = 2383
-	process := restarted.spawnUntil(memberapi.StateRunning)
-	maintenance := pb.NewMaintenanceClient(leader.etcd().ActiveConnection()) // It does not repeat a request.
-	moveLeader := func() error {
-		_, err := maintenance.MoveLeader(t.Context(), &pb.MoveLeaderRequest{TargetID: uint64(successor)})
-		return err
-	}
-	w := startWriters(t, droppedWriteTimeout, restarted.etcd()) // Writes keep the member active in the leader's view.
-	waitFor(t, "a write", func() bool { return w.ackCount() > 0 })
-	if err := moveLeader(); err == nil || !strings.Contains(err.Error(), "cannot reach each other") {
-		t.Fatalf("got %v", err)
-	}
-	w.requireNoFailedWrite(t)
-
-	process.terminate(t)
-	waitFor(t, "the transfer", func() bool { return moveLeader() == nil })
-	if log := leader.terminateAndReadLog(processes[leader]); strings.Contains(log, "cannot reach each other on the port") {
-		t.Error("the leader has waited for a stopped member until its timeout")
 	}
 }
 

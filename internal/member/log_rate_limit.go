@@ -10,7 +10,7 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/member/filter"
+	"github.com/quorate/quorate/internal/member/filter/writers"
 )
 
 const (
@@ -98,7 +98,7 @@ func (c rateLimitedCore) Sync() error {
 
 // isExemptFromLimit selects crashes, large deletions, and the entries that only log-level=debug enables.
 func isExemptFromLimit(e zapcore.Entry) bool {
-	return e.Level >= zapcore.DPanicLevel || e.Message == filter.LargeDeletionMessage || e.Level == zapcore.DebugLevel
+	return e.Level >= zapcore.DPanicLevel || e.Message == writers.LargeDeletionMessage || e.Level == zapcore.DebugLevel
 }
 
 // logOutput is the state that all cores of one logger share.

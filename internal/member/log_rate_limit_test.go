@@ -17,7 +17,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/member/etcdline"
-	"github.com/quorate/quorate/internal/member/filter"
+	"github.com/quorate/quorate/internal/member/filter/writers"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -59,7 +59,7 @@ func TestLogFlood(t *testing.T) {
 	if etcdline.BinaryVersion().Minor > 5 { // The gateway of 3.5 logs no error.
 		entries.requireDropsCounted(t, "HTTP header name", rounds*headers)
 	}
-	if written, _ := entries.count(filter.LargeDeletionMessage); written != rounds {
+	if written, _ := entries.count(writers.LargeDeletionMessage); written != rounds {
 		t.Errorf("the log has %d of %d large deletions", written, rounds)
 	}
 	for _, e := range entries {
@@ -117,7 +117,7 @@ func TestLogRateLimitExemptions(t *testing.T) {
 	t.Parallel()
 	const repeats = 10
 	for level, message := range map[zapcore.Level]string{
-		zapcore.DebugLevel: "detail", zapcore.WarnLevel: filter.LargeDeletionMessage,
+		zapcore.DebugLevel: "detail", zapcore.WarnLevel: writers.LargeDeletionMessage,
 		zapcore.DPanicLevel: "crash", zapcore.PanicLevel: "crash", zapcore.FatalLevel: "crash",
 	} {
 		out, input := &logBuffer{}, strings.Repeat("x", logBurstBytes)

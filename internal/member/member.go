@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/member/control"
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/member/peeraddress"
 	"github.com/quorate/quorate/internal/member/server"
 )
 
@@ -29,6 +30,8 @@ type Member struct {
 	logLevel zap.AtomicLevel
 	lock     atomic.Pointer[os.File] // the volume's lock; nil until it is acquired
 	removed  atomic.Bool             // set when etcd's log or a peer reports the member's removal
+
+	peers *peeraddress.Directory // nil without ResolvePeers
 
 	isRestartFaster func(*server.Server) bool // replaced in tests, which have no database that is slow to load
 
@@ -71,6 +74,9 @@ func (m *Member) Run(ctx context.Context) error {
 	}
 	m.Log.Info("member is up", zap.String("peerURL", m.Config.PeerURL), zap.String("clientURL", m.Config.ClientURL),
 		zap.String("clientService", m.Config.ClientService), zap.Stringer("etcd", etcdline.BinaryVersion()))
+	if m.peers != nil {
+		go m.syncPeers()
+	}
 	err = m.runTaskLoop(ctx)
 	close(m.quit)
 	for _, s := range servers {

@@ -9,6 +9,8 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdserver/api/etcdhttp"
 	"golang.org/x/time/rate"
 
+	"github.com/quorate/quorate/internal/member/crosscheck"
+	"github.com/quorate/quorate/internal/member/peeraddress"
 	"github.com/quorate/quorate/internal/member/server"
 )
 
@@ -46,13 +48,19 @@ func (m *Member) probeHandler() http.Handler {
 		}
 		writeProbeResponse(w, status, text)
 	})
-	for _, path := range []string{server.ReachPath, server.HoldPath} {
-		mux.HandleFunc("POST "+path, func(w http.ResponseWriter, r *http.Request) {
-			if s := m.View().Server; s != nil {
-				s.ServeLeader(w, r)
-			}
-		})
+	mux.HandleFunc("POST "+server.HoldPath, func(w http.ResponseWriter, r *http.Request) {
+		if s := m.View().Server; s != nil {
+			s.ServeHold(w, r)
+		}
+	})
+	if m.peers != nil {
+		mux.Handle("POST "+peeraddress.Path, m.peers)
 	}
+	mux.HandleFunc("POST "+crosscheck.Path, func(w http.ResponseWriter, r *http.Request) {
+		if s := m.View().Server; s != nil {
+			s.CrossCheck.ServeHTTP(w, r)
+		}
+	})
 	metrics := http.NewServeMux()
 	etcdhttp.HandleMetrics(metrics) // the process's registry, with the metrics of etcd, Go and the agent
 	mux.Handle("/metrics", limitScrapes(metrics))

@@ -49,7 +49,7 @@ func (p *pod) forceNewCluster(grant string) {
 }
 
 // newCrashedCluster returns three members whose processes were killed together while clients wrote through the first one.
-func newCrashedCluster(t *testing.T) ([]*pod, *writers) {
+func newCrashedCluster(t *testing.T) ([]*pod, *writerGroup) {
 	t.Helper()
 	cas := newClusterCAs(t)
 	pods, processes := make([]*pod, 3), make([]*process, 3)
@@ -265,7 +265,7 @@ type crashedMember struct {
 	*pod
 	authorization memberapi.Authorization
 	log           volume.WAL
-	load          *writers
+	load          *writerGroup
 	checksums     map[string]string // of the data, which must not change; nil leaves no room for a copy
 }
 

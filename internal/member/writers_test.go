@@ -16,8 +16,8 @@ import (
 // shortWriteTimeout is for tests in which a write may be dropped. Such a write hangs until its timeout.
 const shortWriteTimeout = 300 * time.Millisecond
 
-// writers is a group of clients that continuously put new keys.
-type writers struct {
+// writerGroup is a group of clients that continuously put new keys.
+type writerGroup struct {
 	stop   func() // returns once all writers have stopped
 	finish func() // is like stop, but does not cancel the writes in flight
 
@@ -30,11 +30,11 @@ type writers struct {
 }
 
 // startWriters writes through each client until stop is called or the test ends. timeout limits each write.
-func startWriters(t *testing.T, timeout time.Duration, clients ...*clientv3.Client) *writers {
+func startWriters(t *testing.T, timeout time.Duration, clients ...*clientv3.Client) *writerGroup {
 	ctx, cancel := context.WithCancel(t.Context())
 	var wg sync.WaitGroup
 	running, finish := context.WithCancel(ctx)
-	w, lastAck := &writers{stop: func() { cancel(); wg.Wait() }, finish: func() { finish(); wg.Wait() }}, time.Now()
+	w, lastAck := &writerGroup{stop: func() { cancel(); wg.Wait() }, finish: func() { finish(); wg.Wait() }}, time.Now()
 	t.Cleanup(w.stop)
 	for n, c := range clients {
 		wg.Go(func() {
@@ -58,14 +58,14 @@ func startWriters(t *testing.T, timeout time.Duration, clients ...*clientv3.Clie
 }
 
 // ackCount returns the number of acknowledged writes so far.
-func (w *writers) ackCount() int {
+func (w *writerGroup) ackCount() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return len(w.keys)
 }
 
 // requireNoLostWrites checks that p has every acknowledged key. The writers must be stopped.
-func (w *writers) requireNoLostWrites(t *testing.T, p *pod) {
+func (w *writerGroup) requireNoLostWrites(t *testing.T, p *pod) {
 	t.Helper()
 	stored, lost := getAllKeys(t, p), 0
 	for _, key := range w.keys {

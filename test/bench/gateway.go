@@ -8,9 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"net/url"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"go.etcd.io/etcd/client/pkg/v3/transport"
@@ -20,6 +20,7 @@ import (
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
@@ -53,7 +54,7 @@ func (b *bench) measureGateway(ctx context.Context) error {
 func compareGets(ctx context.Context, dir string, useTLS bool) (float64, error) {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
-	s, err := startMember(ctx, dir, useTLS)
+	s, err := startMember(dir, useTLS)
 	if err != nil {
 		return 0, err
 	}
@@ -112,40 +113,55 @@ func measureLatencyRatio(ctx context.Context, clients []*clientv3.Client) (float
 }
 
 // startMember initializes a data directory with a temporary etcd, and then starts etcd on it as a member's pod does.
-func startMember(ctx context.Context, dir string, useTLS bool) (*server.Server, error) {
-	c := server.Config{Name: "bench", Dir: filepath.Join(dir, "data"), TLSDir: dir}
+func startMember(dir string, useTLS bool) (*server.Server, error) {
+	c, err := configureMember(dir, "bench")
+	if err := errors.Join(err, writeCertificates(dir)); err != nil {
+		return nil, err
+	}
 	if !useTLS {
 		c.Plaintext = memberapi.PlaintextAnonymous
 	}
-	if err := os.MkdirAll(volume.Layout(c.Dir).EtcdDir(), 0o700); err != nil {
-		return nil, err
+	return bootstrapMember(c, "bench="+c.PeerURL)
+}
+
+// configureMember returns a member on free ports of the loopback interface. Its certificates are those of dir.
+func configureMember(dir, name string) (server.Config, error) {
+	c := server.Config{Name: etcd.MemberName(name), Dir: filepath.Join(dir, name), TLSDir: dir}
+	client, clientErr := findFreePort()
+	peer, peerErr := findFreePort()
+
+	c.Listen = server.Listen{Host: "127.0.0.1", Client: client, Peer: peer}
+	c.PeerURL, c.ClientURL = "https://"+c.Listen.Address(peer), "https://"+c.Listen.Address(client)
+	return c, errors.Join(clientErr, peerErr, os.MkdirAll(volume.Layout(c.Dir).EtcdDir(), 0o700))
+}
+
+func findFreePort() (int, error) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return 0, err
 	}
-	if err := writeCertificates(dir); err != nil {
-		return nil, err
-	}
-	c.Listen.Host = "127.0.0.1"
-	for _, port := range []*int{&c.Listen.Client, &c.Listen.Peer} {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			return nil, err
-		}
-		*port = l.Addr().(*net.TCPAddr).Port
-		if err := l.Close(); err != nil {
-			return nil, err
-		}
-	}
-	c.PeerURL = (&url.URL{Scheme: "https", Host: c.Listen.Address(c.Listen.Peer)}).String()
-	c.ClientURL = (&url.URL{Scheme: "https", Host: c.Listen.Address(c.Listen.Client)}).String()
+	return l.Addr().(*net.TCPAddr).Port, l.Close()
+}
+
+// bootstrapMember lets etcd create a member's data, because a member starts only on existing data. It returns once the cluster has formed.
+func bootstrapMember(c server.Config, initialCluster string) (*server.Server, error) {
 	config, err := server.EmbedConfig(c)
 	if err != nil {
 		return nil, err
 	}
-	config.InitialCluster, config.ClusterState = "bench="+c.PeerURL, embed.ClusterStateFlagNew
-	bootstrapServer, err := server.StartAlone(ctx, config, waitTimeout, zap.NewNop())
+	config.InitialCluster, config.ClusterState = initialCluster, embed.ClusterStateFlagNew
+	first, err := embed.StartEtcd(config)
 	if err != nil {
 		return nil, err
 	}
-	bootstrapServer.Close()
+
+	// The log begins with one entry for each member. They need no quorum.
+	for first.Server.AppliedIndex() < uint64(strings.Count(initialCluster, "=")) {
+		time.Sleep(10 * time.Millisecond)
+	}
+	first.Server.HardStop()
+	first.Close()
+
 	s, err := server.Start(c, zap.NewNop())
 	if err != nil {
 		return nil, err

@@ -102,7 +102,7 @@ func (b *bench) measureNeighbour(ctx context.Context) error {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	member, err := startMember(ctx, dir, false)
+	member, err := startMember(dir, false)
 	if err != nil {
 		return err
 	}

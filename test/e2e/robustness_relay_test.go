@@ -21,21 +21,21 @@ type tlsRelay struct {
 	dialer  tls.Dialer
 
 	mu          sync.Mutex
-	resolve     ipResolver
+	resolve     addressResolver
 	connections map[net.Conn]bool
 }
 
-// ipResolver returns the current IP address of a pod or a Service.
-type ipResolver func(context.Context) (string, error)
+// addressResolver returns the current HOST:PORT of a member or a Service.
+type addressResolver func(context.Context) (string, error)
 
-func (c *cluster) podResolver(name string) ipResolver {
+func (c *cluster) podResolver(name string) addressResolver {
 	return func(ctx context.Context) (string, error) {
 		pod := &corev1.Pod{}
 		err := testEnv.Get(ctx, c.key(name), pod)
 		if err == nil && pod.Status.PodIP == "" {
 			err = fmt.Errorf("pod %s has no address", name)
 		}
-		return pod.Status.PodIP, err
+		return net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(clientPort)), err
 	}
 }
 
@@ -45,8 +45,13 @@ func (c *cluster) resolveService(ctx context.Context) (string, error) {
 	return service.Spec.ClusterIP, err
 }
 
+func (c *cluster) resolveServiceAddress(ctx context.Context) (string, error) {
+	ip, err := c.resolveService(ctx)
+	return net.JoinHostPort(ip, strconv.Itoa(clientPort)), err
+}
+
 // startTLSRelay starts a relay that accepts connections until the test ends.
-func (c *cluster) startTLSRelay(resolve ipResolver) *tlsRelay {
+func (c *cluster) startTLSRelay(resolve addressResolver) *tlsRelay {
 	c.t.Helper()
 	config := c.clientTLS()
 	config.NextProtos = []string{"h2"} // any other offer reaches the member's HTTP server
@@ -93,9 +98,9 @@ func (r *tlsRelay) dialServer() (server net.Conn, err error) {
 		r.mu.Lock()
 		resolve := r.resolve
 		r.mu.Unlock()
-		ip, err := resolve(ctx)
+		address, err := resolve(ctx)
 		if err == nil {
-			server, err = r.dialer.DialContext(ctx, "tcp", net.JoinHostPort(ip, strconv.Itoa(clientPort)))
+			server, err = r.dialer.DialContext(ctx, "tcp", address)
 		}
 		return err
 	})
@@ -103,7 +108,7 @@ func (r *tlsRelay) dialServer() (server net.Conn, err error) {
 }
 
 // setResolver changes the target of new connections.
-func (r *tlsRelay) setResolver(resolve ipResolver) {
+func (r *tlsRelay) setResolver(resolve addressResolver) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.resolve = resolve

@@ -62,7 +62,7 @@ func (c *cluster) startRobustnessTraffic(program, workload string) *robustnessTr
 		c.t.Fatal(err)
 	}
 	r := &robustnessTraffic{c: c, dir: dir, phases: map[string]timeInterval{}, servingMembers: map[string]string{}}
-	r.serviceRelay = c.startTLSRelay(c.resolveService)
+	r.serviceRelay = c.startTLSRelay(c.resolveServiceAddress)
 	r.cmd = exec.CommandContext(c.t.Context(), program, workload, dir, r.serviceRelay.address)
 	for _, member := range c.memberNames() {
 		r.cmd.Args = append(r.cmd.Args, c.startTLSRelay(c.podResolver(member)).address)
@@ -123,7 +123,7 @@ func (r *robustnessTraffic) moveClientsTo(member string) {
 		return nil
 	})
 	r.waitForWrites()
-	r.serviceRelay.setResolver(r.c.resolveService)
+	r.serviceRelay.setResolver(r.c.resolveServiceAddress)
 	r.expectResponsesFrom(member)
 }
 

@@ -10,6 +10,8 @@ type SaveResult struct {
 	Existing bool `json:"existing,omitempty"`
 	// NameReused is true if the store has a backup that another EtcdBackup of the same name has made.
 	NameReused bool `json:"nameReused,omitempty"`
+	// Differing names a member whose keys differ from those of the backup, which two others have. It is empty if none was seen.
+	Differing etcd.MemberName `json:"differing,omitempty"`
 }
 
 // FindResult is the result of Find.

@@ -3,6 +3,7 @@ package job
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -243,4 +244,22 @@ func TestArchiveFromBeforeTheKeys(t *testing.T) {
 	a.wantError(a.revision(12), "is not encrypted")
 	a.selector.Trust, a.ids = Trust{}, stream.Identities{}
 	a.wantRevision(a.revision(12), 12)
+}
+
+// TestGapAmongOlderNames shows why a selection lists all names. The segment after the gap sorts before the one in which the base was
+// taken, so a listing from there would end at revision 60, and a recovery would lose the later writes without a word.
+func TestGapAmongOlderNames(t *testing.T) {
+	a := newArchived(t)
+	a.saveBase(50, 1, 50)
+	a.putSegments(10, 20, 55, 60)
+	a.putSegments(100, 110)
+
+	if afterGap, withBase := a.newSegment(100, 110, 110).Name.Key(), a.newSegment(20, 55, 55).Name.Key(); afterGap > withBase {
+		t.Errorf("%s sorts after %s, so a selection could list from its base", afterGap, withBase)
+	}
+	a.wantRefusal(a.selector, backupformat.NotArchived, 60)
+
+	if _, _, err := fetchToTempFile(t, a.st, a.revision(105), a.ids); !strings.Contains(fmt.Sprint(err), "lacks the revisions 61 to 100") {
+		t.Errorf("a revision after the gap gives %v", err)
+	}
 }

@@ -2,7 +2,6 @@ package job
 
 import (
 	"context"
-	"log/slog"
 	"slices"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -37,7 +36,7 @@ func selectConfirmedMember(ctx context.Context, source Source, o SaveOptions) (v
 			return voterHash{}, nil, err
 		}
 		fetcher := &hashFetcher{source: source, revision: voters[0].Revision}
-		selected, confirmedBy, err := findMatchingPair(ctx, fetcher, voters, o.AllowNoQuorum, o.Log)
+		selected, confirmedBy, err := findMatchingPair(ctx, fetcher, voters, o)
 		if confirmedBy != nil || !fetcher.compacted || round == maxCompareRounds {
 			return selected, confirmedBy, err
 		}
@@ -46,15 +45,13 @@ func selectConfirmedMember(ctx context.Context, source Source, o SaveOptions) (v
 
 // findMatchingPair compares the hashes of voters, in order, until two match. The first two voters compute their hashes
 // concurrently.
-func findMatchingPair(
-	ctx context.Context, fetcher *hashFetcher, voters []etcdclient.MemberStatus, allowMismatch bool, log *slog.Logger,
-) (voterHash, *voterHash, error) {
+func findMatchingPair(ctx context.Context, fetcher *hashFetcher, voters []etcdclient.MemberStatus, o SaveOptions) (voterHash, *voterHash, error) {
 	if len(voters) > 1 && etcd.LineOf(voters[0].Version) == etcd.LineOf(voters[1].Version) {
 		fetcher.prefetch(ctx, voters[1])
 	}
 	hash, err := fetcher.fetch(ctx, voters[0])
 	for err != nil && len(voters) > 1 && ctx.Err() == nil { // a member that cannot hash its keys must not block the backup
-		log.Warn("a member does not say what keys it has, and another one is read", "member", voters[0].ID.String(), "error", err.Error())
+		o.Log.Warn("a member does not say what keys it has, and another one is read", "member", voters[0].ID.String(), "error", err.Error())
 		voters = voters[1:]
 		hash, err = fetcher.fetch(ctx, voters[0])
 	}
@@ -69,26 +66,41 @@ func findMatchingPair(
 		}
 		hash, err := fetcher.fetch(ctx, other)
 		if err != nil {
-			log.Warn("a member does not say what keys it has", "member", other.ID.String(), "error", err.Error())
+			o.Log.Warn("a member does not say what keys it has", "member", other.ID.String(), "error", err.Error())
 			continue
 		}
 		if hash.CompactRevision != collected[0].hash.CompactRevision {
 			fetcher.compacted = true
-			log.Warn("a compaction came between the hashes of two members", "member", other.ID.String(), "revision", fetcher.revision)
+			o.Log.Warn("a compaction came between the hashes of two members", "member", other.ID.String(), "revision", fetcher.revision)
 			if newHash, err := fetcher.fetch(ctx, first); err == nil {
 				collected[0].hash = newHash
 			}
 		}
 		if i := slices.IndexFunc(collected, func(w voterHash) bool { return w.hash == hash }); i >= 0 {
+			reportDifferences(collected[i], collected, o)
 			return collected[i], &voterHash{other, hash}, nil
 		}
 		collected = append(collected, voterHash{other, hash})
 	}
 	for _, w := range collected[1:] {
-		if collected[0].conflictsWith(w) && !allowMismatch {
+		if collected[0].conflictsWith(w) && !o.AllowNoQuorum {
 			return voterHash{}, nil, backupformat.KeysDiffer.Errorf("the keys of members %s and %s differ at revision %d, and no two members agree",
 				first.Name, w.member.Name, fetcher.revision)
 		}
 	}
 	return collected[0], nil, nil
+}
+
+// reportDifferences reports the members whose keys differ from the confirmed ones.
+func reportDifferences(confirmed voterHash, all []voterHash, o SaveOptions) {
+	for _, other := range all {
+		if !confirmed.conflictsWith(other) {
+			continue
+		}
+
+		o.Log.Warn("a member has other keys than the two that agree", "member", other.member.ID.String(), "name", other.member.Name)
+		if o.OnDifference != nil {
+			o.OnDifference(other.member.Name)
+		}
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 )
 
@@ -48,6 +49,8 @@ func TestConfirm(t *testing.T) {
 			options := newSaveOptions("b1")
 			options.AllowNoQuorum = c.allowNoQuorum
 			options.Attempts = 1
+			var differing etcd.MemberName
+			options.OnDifference = func(name etcd.MemberName) { differing = name }
 			saved, err := Save(t.Context(), source, newStore(t), options)
 			if c.reason != "" {
 				assertReason(t, err, c.reason)
@@ -56,6 +59,9 @@ func TestConfirm(t *testing.T) {
 			must(t, err)
 			if m := saved.Manifest; m.Member.Name != c.source || m.ConfirmedBy != c.confirmedBy {
 				t.Errorf("%s is read, confirmed by %q; want %s and %q", m.Member.Name, m.ConfirmedBy, c.source, c.confirmedBy)
+			}
+			if want := map[string]etcd.MemberName{"the first is wrong": "demo-2", "the second is wrong": "demo-1"}[name]; differing != want {
+				t.Errorf("%q is reported as differing, want %q", differing, want)
 			}
 			if got := strings.Join(source.snapshotEndpoints, " "); got != "http://"+c.source+":2379" {
 				t.Errorf("the snapshot is from %s", got)

@@ -46,7 +46,7 @@ func (r Reader) planMerge(ctx context.Context, s backupformat.Selection, found v
 	period := archive.PeriodOf(base.Manifest, connected)
 	switch {
 	case s.Revision > period.LastRevision:
-		return mergePlan{}, newNotArchivedError(s, found.periods())
+		return mergePlan{}, addGap(newNotArchivedError(s, found.periods()), period, beyondGap)
 	case s.Revision != 0:
 		plan, err = r.planToRevision(ctx, base, connected, s.Revision)
 	case !s.HasMoment() && len(beyondGap) > 0:
@@ -57,9 +57,17 @@ func (r Reader) planMerge(ctx context.Context, s backupformat.Selection, found v
 	case !s.At.After(connected.End()):
 		plan, err = r.planToTime(ctx, base.Manifest, connected, s.At)
 	case base.fork != nil || s.At.After(period.From) && found.segments.End().After(base.CreatedAt):
-		return mergePlan{}, newNotArchivedError(s, found.periods())
+		return mergePlan{}, addGap(newNotArchivedError(s, found.periods()), period, beyondGap)
 	}
 	return plan, addSegmentAdvice(err, base.Manifest, connected, s.HasMoment())
+}
+
+// addGap adds to an error why a period has ended, if the archive goes on after it.
+func addGap(err error, period backupformat.Period, beyondGap archive.Index) error {
+	if len(beyondGap) == 0 || beyondGap[0].After <= period.LastRevision {
+		return err
+	}
+	return fmt.Errorf("%w. The archive lacks the revisions %d to %d, so later ones need a later backup", err, period.LastRevision+1, beyondGap[0].After)
 }
 
 func planToEnd(connected archive.Index) mergePlan {

@@ -12,11 +12,15 @@ import (
 	"github.com/quorate/quorate/internal/backup/store"
 	"github.com/quorate/quorate/internal/backup/stream"
 	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/timeline"
 )
 
 // SaveOptions configures Save.
 type SaveOptions struct {
+	// OnDifference, unless it is nil, is called for a member whose keys differ from those that two others have.
+	OnDifference func(etcd.MemberName)
+
 	// Name is the backup's name in the store.
 	Name backupformat.Name
 	// Cluster identifies the cluster to back up. If its ID is set, a cluster with another ID is rejected. Otherwise

@@ -31,6 +31,12 @@ type hashHistory struct {
 	backend       any
 	staleRevision int64
 
+	// followsCrash is true if the process before this one has not closed the history.
+	followsCrash bool
+	// lastDuration is that of the last round since this start, or zero.
+	lastDuration time.Duration
+	roundStart   time.Time
+
 	layout    volume.Layout
 	log       *zap.Logger
 	dirty     bool          // state has changed since the last write
@@ -40,10 +46,61 @@ type hashHistory struct {
 
 // load reads the history from the volume.
 func (hh *hashHistory) load(layout volume.Layout, cluster etcd.ClusterID, member etcd.MemberID, log *zap.Logger) {
-	state, found := volume.ReadComparisons(layout, cluster, member, etcdline.BinaryVersion().Line())
+	state, _ := volume.ReadComparisons(layout, cluster, member, etcdline.BinaryVersion().Line())
 	hh.mu.Lock()
 	defer hh.mu.Unlock()
-	hh.layout, hh.log, hh.state, hh.dirty = layout, log, state, !found
+
+	hh.followsCrash, state.StoppedCleanly, state.Database = !state.StoppedCleanly, false, layout.DatabaseID()
+	hh.layout, hh.log, hh.state, hh.dirty = layout, log, state, true
+	hh.saveAsync()
+}
+
+// FollowsCrash reports whether the member's last process has ended without a clean stop.
+func (s *Scanner) FollowsCrash() bool { return s.hashes.followsCrash }
+
+// LastRound returns memberapi.ComparisonStatus.Round.
+func (s *Scanner) LastRound() int64 {
+	s.hashes.mu.Lock()
+	defer s.hashes.mu.Unlock()
+	return s.hashes.state.Round
+}
+
+// LastComparisonTime returns how long the last round since this start took, or zero.
+func (s *Scanner) LastComparisonTime() time.Duration {
+	s.hashes.mu.Lock()
+	defer s.hashes.mu.Unlock()
+	return s.hashes.lastDuration
+}
+
+// IsOutvoted returns the value of SetOutvoted, also from before a restart. It turns false if the member receives another database.
+func (s *Scanner) IsOutvoted() bool {
+	s.hashes.mu.Lock()
+	defer s.hashes.mu.Unlock()
+	return s.hashes.state.Outvoted
+}
+
+// SetOutvoted records whether the member must serve no client.
+func (s *Scanner) SetOutvoted(isOutvoted bool) {
+	hh := &s.hashes
+	hh.mu.Lock()
+	defer hh.mu.Unlock()
+
+	if hh.state.Outvoted != isOutvoted {
+		hh.state.Outvoted, hh.dirty = isOutvoted, true
+		hh.saveAsync()
+	}
+}
+
+// NoteDefragmentation records that the hashes now describe another file, which has the same keys.
+func (s *Scanner) NoteDefragmentation() {
+	hh, database := &s.hashes, s.etcd.Backend()
+	hh.mu.Lock()
+	defer hh.mu.Unlock()
+
+	if isReplaced := hh.backend != nil && hh.backend != any(database); !isReplaced {
+		hh.state.Database, hh.dirty = hh.layout.DatabaseID(), true
+		hh.saveAsync()
+	}
 }
 
 // ReportHashes stores new compaction hashes, which etcd keeps only in memory. It returns the compaction hashes followed by
@@ -74,7 +131,8 @@ func (hh *hashHistory) report(database any, revision int64, compactions []member
 // behind. That member then has the leader's keys, including corrupt ones, so its earlier hashes no longer apply.
 func (hh *hashHistory) resetIfReplaced(database any, revision int64) {
 	if hh.backend != nil && hh.backend != database {
-		hh.state.Compactions, hh.state.Requested, hh.staleRevision, hh.dirty = nil, nil, revision, true
+		hh.state.Compactions, hh.state.Requested, hh.state.Outvoted = nil, nil, false
+		hh.state.Database, hh.staleRevision, hh.dirty = hh.layout.DatabaseID(), revision, true
 	}
 	hh.backend = database
 }
@@ -91,7 +149,7 @@ func (hh *hashHistory) tryStartRound(round int64) bool {
 	if hh.running || hh.closed || round <= hh.state.Round {
 		return false
 	}
-	hh.running, hh.state.Round = true, round
+	hh.running, hh.state.Round, hh.roundStart = true, round, time.Now()
 	return true
 }
 
@@ -102,7 +160,7 @@ func (hh *hashHistory) finishRound(h memberapi.KeysHash, err error) {
 	if hh.closed {
 		return // an interrupted comparison is still due after the restart
 	}
-	hh.state.Since, hh.dirty = time.Now(), true
+	hh.state.Since, hh.dirty, hh.lastDuration = time.Now(), true, time.Since(hh.roundStart)
 	if err == nil {
 		h.Round = hh.state.Round
 		hh.state.Requested = keepLatest(append(hh.state.Requested, h))
@@ -124,7 +182,6 @@ func (hh *hashHistory) saveAsync() {
 			state := hh.state
 			state.Compactions, state.Requested = slices.Clone(state.Compactions), slices.Clone(state.Requested)
 			hh.mu.Unlock()
-			state.Database = hh.layout.DatabaseID()
 			err := state.Write(hh.layout)
 			hh.mu.Lock()
 			if err != nil {
@@ -136,9 +193,11 @@ func (hh *hashHistory) saveAsync() {
 	}()
 }
 
-// close prevents further writes, and waits up to saveGrace for a write in progress.
+// close records the clean stop, prevents further writes, and waits up to saveGrace for those in progress.
 func (hh *hashHistory) close() {
 	hh.mu.Lock()
+	hh.state.StoppedCleanly, hh.dirty = true, true
+	hh.saveAsync()
 	hh.closed = true
 	written := hh.writeDone
 	hh.mu.Unlock()

@@ -1,11 +1,14 @@
 package etcdline
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/version"
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.etcd.io/etcd/server/v3/etcdserver"
@@ -110,6 +113,39 @@ func ValueSize(ctx context.Context, s *etcdserver.EtcdServer, key []byte) int64 
 		return 0
 	}
 	return int64(len(r.KVs[0].Value))
+}
+
+// RangeSizes returns the sizes of the keys with their values in the range of a read. It reads a few at a time, and none if the range has
+// more than maxKeys. The last element is an error if the sequence is incomplete.
+func RangeSizes(ctx context.Context, s *etcdserver.EtcdServer, read *pb.RangeRequest, maxKeys int) iter.Seq2[int, error] {
+	const keysAtOnce = 4
+	return func(yield func(int, error) bool) {
+		key, end := read.Key, read.RangeEnd
+		if bytes.Equal(end, []byte{0}) { // The store has another notation for all following keys.
+			end = []byte{}
+		}
+
+		page, err := s.KV().Range(ctx, key, end, countOptions(read.Revision))
+		if err == nil && page.Count > maxKeys {
+			err = errors.New("the range has too many keys")
+		}
+
+		for isLast := false; err == nil && !isLast; {
+			if page, err = s.KV().Range(ctx, key, end, rangeOptions{Rev: read.Revision, Limit: keysAtOnce}); err != nil {
+				break
+			}
+			for i := range page.KVs {
+				if key = append(bytes.Clone(page.KVs[i].Key), 0); !yield(len(page.KVs[i].Key)+len(page.KVs[i].Value), nil) {
+					return
+				}
+			}
+			isLast = len(page.KVs) < keysAtOnce
+		}
+
+		if err != nil {
+			yield(0, err)
+		}
+	}
 }
 
 // FindLease returns the lease that a key had at a revision, or 0 if it had none or the revision is compacted.

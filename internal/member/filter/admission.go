@@ -8,14 +8,11 @@ import (
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/member/clientconn"
+	"github.com/quorate/quorate/internal/member/filter/authn"
+	"github.com/quorate/quorate/internal/member/filter/membudget"
 )
-
-var errAuthOff = status.Error(codes.FailedPrecondition,
-	"etcdserver: authentication is off, so clients need a certificate; present one, or set spec.auth.mode to Enabled")
 
 // Admission returns how a member treats clients without a certificate now. anonymous is true if they may go without a login
 // while authentication is off.
@@ -37,21 +34,21 @@ const ownStrangerRate, commonStrangerRate = 100, 2000
 
 // screen finds the caller of a request and charges it, before the body is read. The caller must call End of the result, also after
 // an error. The checks decide later what a stranger may call.
-func (f *Filter) screen(ctx context.Context, id identity, method string, headers map[string][]string, cost int64) (*call, error) {
-	c := &call{Context: ctx, caller: f.findCaller(id)}
-	if id.hasToken && c.caller.authenticated {
-		id.conn.SetUser(c.caller.name)
+func (f *Filter) screen(ctx context.Context, id authn.Identity, method string, headers map[string][]string, cost int64) (*membudget.Call, error) {
+	c := &membudget.Call{Context: ctx, Caller: f.Auth.FindCaller(id)}
+	if id.HasToken && c.Caller.Authenticated {
+		id.Conn.SetUser(c.Caller.Name)
 	}
-	err := f.chargeCall(c, method, headers, cost)
-	if c.caller.refusal != nil && !id.conn.IsClosed() {
-		if _, isWithinOwn := f.findStranger(id.conn).rate.reserve(ownStrangerRate, 1, 0); !isWithinOwn {
-			wait, _ := f.strangerRate.reserve(commonStrangerRate, 1, math.MaxInt64)
+	err := f.memory.Charge(c, method, headers, cost)
+	if c.Caller.Refusal != nil && !id.Conn.IsClosed() {
+		if _, isWithinOwn := f.memory.StrangerRate(id.Conn).Reserve(ownStrangerRate, 1, 0); !isWithinOwn {
+			wait, _ := f.strangerRate.Reserve(commonStrangerRate, 1, math.MaxInt64)
 			time.Sleep(wait) // A canceled request waits too, and stays charged. Otherwise the queue would have no bound.
 		}
 	}
-	switch id.conn.Admission() {
+	switch id.Conn.Admission() {
 	case clientconn.AdmitNone:
-		return c, cmp.Or(err, errAuthOff)
+		return c, cmp.Or(err, authn.ErrAuthOff)
 	case clientconn.AdmitLater:
 		return c, cmp.Or(err, errGated)
 	default:
@@ -73,4 +70,15 @@ func matchScheme(conn *clientconn.Conn, response any) {
 		}
 		m.ClientURLs = urls
 	}
+}
+
+// AdmitConn counts a new connection for the user of its certificate. It closes it and returns false if that caller has too many.
+// Package clientconn bounds the connections without a certificate until they log in.
+func (f *Filter) AdmitConn(conn *clientconn.Conn) bool {
+	c := f.Auth.FindCaller(authn.IdentityOf(conn))
+	return !c.State.Enabled || !c.HasCertificate || f.memory.CountConn(&c)
+}
+
+func (*Filter) checkMemory(r *request) error {
+	return membudget.CallOf(r.ctx).AwaitRoom(r.ctx, r.method)
 }

@@ -10,6 +10,9 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/clientconn"
+	"github.com/quorate/quorate/internal/member/filter/authn"
+	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
+	"github.com/quorate/quorate/internal/member/filter/membudget"
 )
 
 // TestAuthTurnedOffAfterRead verifies that a request does not become root's if authentication is turned off after it was read.
@@ -23,9 +26,10 @@ func TestAuthTurnedOffAfterRead(t *testing.T) {
 		admission = clientconn.AdmitNone
 
 		f := New(e.Server, Config{Member: healthyMember{}})
-		ctx := &call{Context: t.Context(), caller: caller{identity: identity{conn: conn}, state: authState{AuthVersion: etcd.AuthVersion{Enabled: true}}}}
-		for method, message := range map[string]any{"/etcdserverpb.KV/Put": &pb.PutRequest{Key: []byte("k")}, watchMethod: &pb.WatchRequest{}} {
-			if _, err := f.ServeUnary(ctx, method, message, func(context.Context, any) (any, error) { return message, nil }); !errors.Is(err, errAuthOff) {
+		caller := authn.Caller{Identity: authn.Identity{Conn: conn}, State: authn.State{AuthVersion: etcd.AuthVersion{Enabled: true}}}
+		ctx := &membudget.Call{Context: t.Context(), Caller: caller}
+		for method, message := range map[string]any{"/etcdserverpb.KV/Put": &pb.PutRequest{Key: []byte("k")}, etcdrpc.WatchMethod: &pb.WatchRequest{}} {
+			if _, err := f.ServeUnary(ctx, method, message, func(context.Context, any) (any, error) { return message, nil }); !errors.Is(err, authn.ErrAuthOff) {
 				t.Errorf("%s has %v", method, err)
 			}
 		}

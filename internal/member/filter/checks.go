@@ -18,6 +18,7 @@ var checks = []check{
 	{"request-rate", (*Filter).limitRequestRate},
 	{memoryCheck, (*Filter).checkMemory},
 	{"cold-start", (*Filter).awaitColdStart},
+	{"damaged-keys", (*Filter).withholdDamagedKeys},
 
 	// What one request may cost. Only from here on is its message complete.
 	{sizeCheck, (*Filter).decode},
@@ -52,12 +53,15 @@ var checks = []check{
 	// What the members have room for.
 	{"log-memory", (*Filter).awaitLogMemory},
 	{"volume-space", (*Filter).checkVolumeSpace},
+	{"read-memory", (*Filter).awaitReadMemory},
 
 	// After all waits. forward does the same for other callers, without catching up.
 	{"administrator", (*Filter).confirmAdministrator},
 }
 
 const (
+	// memoryCheck also counts the refusals of package membudget.
+	memoryCheck = "caller-memory"
 	// sizeCheck also counts the refusals of WrapJSON.
 	sizeCheck = "message-size"
 	// shareCheck also runs for the transactions of Lock and Election.

@@ -9,17 +9,19 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
-	"testing/synctest"
-	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+
+	"github.com/quorate/quorate/internal/member/filter/authn"
+	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
+	"github.com/quorate/quorate/internal/member/filter/membudget"
 )
 
 // listExecutions returns each sequence of operations that a transaction can perform.
 func listExecutions(txn *pb.TxnRequest) (all [][]*pb.RequestOp) {
-	for _, branch := range branchesOf(txn) {
+	for _, branch := range etcdrpc.BranchesOf(txn) {
 		executions := [][]*pb.RequestOp{nil}
 		for _, op := range branch {
 			tails, heads := [][]*pb.RequestOp{{op}}, executions
@@ -64,31 +66,6 @@ func TestPutsAgainstDeletes(t *testing.T) {
 	}
 }
 
-func TestBucket(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var b bucket
-		for i, step := range []struct {
-			pause      time.Duration
-			rate, cost int64
-			wait       time.Duration
-			refused    bool
-		}{
-			{rate: 10, cost: 10}, // the burst
-			{rate: 10, cost: 5, wait: time.Second / 2},
-			{rate: 10, cost: 6, refused: true},
-			{rate: 10, cost: 5, wait: time.Second},                     // A refusal costs nothing.
-			{pause: time.Hour, rate: 10, cost: 100},                    // More than the burst passes once,
-			{pause: 8 * time.Second, rate: 10, cost: 1, refused: true}, // and is paid off.
-			{rate: 20, cost: 20},                                       // A new limit forgives the debt.
-		} {
-			time.Sleep(step.pause)
-			if wait, ok := b.reserve(step.rate, step.cost, time.Second); ok == step.refused || wait != step.wait {
-				t.Errorf("step %d: got %v and %t, want %+v", i, wait, ok, step)
-			}
-		}
-	})
-}
-
 func TestLimitedJSON(t *testing.T) {
 	for name, c := range map[string]struct {
 		body     string
@@ -103,7 +80,7 @@ func TestLimitedJSON(t *testing.T) {
 		"values":                     {"[" + strings.Repeat("0,", 70), true, rpctypes.ErrGRPCTooManyOps},
 	} {
 		body := io.NopCloser(iotest.HalfReader(strings.NewReader(c.body)))
-		_, err := io.ReadAll(&limitedJSON{ReadCloser: body, call: &call{}, refuse: func(error) {}, maxBytes: 200, maxValues: 60, isStream: c.isStream})
+		_, err := io.ReadAll(&limitedJSON{ReadCloser: body, call: &membudget.Call{}, refuse: func(error) {}, maxBytes: 200, maxValues: 60, isStream: c.isStream})
 		if !errors.Is(err, c.want) {
 			t.Errorf("%s: got %v, want %v", name, err, c.want)
 		}
@@ -112,38 +89,38 @@ func TestLimitedJSON(t *testing.T) {
 
 func TestLabelsAreBounded(t *testing.T) {
 	var table loadTable
-	labels := map[string]bool{table.find(&caller{name: "\xff"}).label: true}
+	labels := map[string]bool{table.find(&authn.Caller{Name: "\xff"}).label: true}
 	for i := range 2 * maxUserLabels {
-		labels[table.find(&caller{name: fmt.Sprint("certificate-", i)}).label] = true
+		labels[table.find(&authn.Caller{Name: fmt.Sprint("certificate-", i)}).label] = true
 	}
 	if len(labels) > maxUserLabels+1 || len(table.byName) > maxUserLabels+1 {
 		t.Errorf("%d labels for %d names", len(labels), len(table.byName))
 	}
-	if table.find(&caller{name: "a", authenticated: true}) == table.find(&caller{name: "b", authenticated: true}) {
+	if table.find(&authn.Caller{Name: "a", Authenticated: true}) == table.find(&authn.Caller{Name: "b", Authenticated: true}) {
 		t.Error("two users share their rate limits")
 	}
-	table.retain(&accounts{})
-	if requestsTotal.DeleteLabelValues("certificate-0") || table.find(&caller{name: "new"}).label != "new" {
+	table.retain(func(string) bool { return false })
+	if requestsTotal.DeleteLabelValues("certificate-0") || table.find(&authn.Caller{Name: "new"}).label != "new" {
 		t.Error("names that are not users keep their labels")
 	}
 }
 
-func newRootCall(t *testing.T, f *Filter) *call {
-	return &call{Context: t.Context(), caller: caller{account: account{isRoot: true}, state: f.authState()}}
+func newRootCall(t *testing.T, f *Filter) *membudget.Call {
+	return &membudget.Call{Context: t.Context(), Caller: authn.Caller{Account: authn.Account{IsRoot: true}, State: f.Auth.State()}}
 }
 
 // TestWatchIDReuse plays the responses that a slow client gets if it cancels a compacted watch and reuses its ID.
 func TestWatchIDReuse(t *testing.T) {
 	runEtcd(t, t.TempDir(), func(e filteredEtcd) {
 		f, event := New(e.Server, Config{Member: healthyMember{}}), []*mvccpb.Event{{}}
-		s := &stream{filter: f, call: &call{}, opening: f.newRequest(newRootCall(t, f), watchMethod, nil), reads: map[int64]openRead{}}
-		s.pending = []openRead{{access: access{key: []byte("first")}}, {access: access{key: []byte("second")}}}
+		s := &stream{filter: f, call: &membudget.Call{}, opening: f.newRequest(newRootCall(t, f), etcdrpc.WatchMethod, nil), reads: map[int64]openRead{}}
+		s.pending = []openRead{{keys: etcdrpc.KeyRange{Key: []byte("first")}}, {keys: etcdrpc.KeyRange{Key: []byte("second")}}}
 		for _, response := range []*pb.WatchResponse{{Created: true}, {Canceled: true}, {Created: true}, {Canceled: true, CompactRevision: 5}, {Events: event}} {
 			if response.WatchId = 7; !s.trackWatch(response) {
 				t.Fatalf("%v ends the stream", response)
 			}
 		}
-		if string(s.reads[7].key) != "second" {
+		if string(s.reads[7].keys.Key) != "second" {
 			t.Errorf("the open watches are %v", s.reads)
 		}
 		if s.trackWatch(&pb.WatchResponse{WatchId: 8, Events: event}) {
@@ -157,9 +134,23 @@ func TestWatchFiltersAreDeduplicated(t *testing.T) {
 		f := New(e.Server, Config{Member: healthyMember{}})
 		create := &pb.WatchCreateRequest{Filters: slices.Repeat([]pb.WatchCreateRequest_FilterType{1, 99, 0}, 1000)}
 		message := &pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: create}}
-		must(t, f.admit(f.newRequest(newRootCall(t, f), watchMethod, message)))
+		must(t, f.admit(f.newRequest(newRootCall(t, f), etcdrpc.WatchMethod, message)))
 		if !slices.Equal(create.Filters, []pb.WatchCreateRequest_FilterType{0, 1}) {
 			t.Errorf("etcd gets %d filters", len(create.Filters))
+		}
+	})
+}
+
+// TestPutsAreCounted fails if a release of etcd changes the metric from which the estimates of reads grow.
+func TestPutsAreCounted(t *testing.T) {
+	runEtcd(t, t.TempDir(), func(e filteredEtcd) {
+		f := New(e.Server, Config{Member: healthyMember{}})
+		before := f.describeDatabase()
+		_, err := pb.NewKVClient(e.conn).Put(t.Context(), &pb.PutRequest{Key: []byte("k"), Value: make([]byte, 1<<20)})
+		must(t, err)
+
+		if after := f.describeDatabase(); after.PutBytes-before.PutBytes < 1<<20 {
+			t.Errorf("a put has changed %+v to %+v", before, after)
 		}
 	})
 }

@@ -17,6 +17,9 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
+	"github.com/quorate/quorate/internal/member/filter/membudget"
 )
 
 // gRPC decompresses and decodes a message, and then waits for the end of the call before any interceptor runs. Decoded, a message
@@ -61,34 +64,30 @@ var (
 	receivedBytes = findEtcdCounter("etcd_network_client_grpc_received_bytes_total", "The total number of bytes received from grpc clients.")
 )
 
-// findEtcdCounter returns a counter that etcd's codec would increment, and that package v3rpc does not export.
+// findEtcdCounter returns a counter that etcd's codec would increment.
 func findEtcdCounter(name, help string) prometheus.Counter {
-	counter := prometheus.NewCounter(prometheus.CounterOpts{Name: name, Help: help})
-	if registered, ok := errors.AsType[prometheus.AlreadyRegisteredError](prometheus.Register(counter)); ok {
-		return registered.ExistingCollector.(prometheus.Counter)
-	}
-	return counter
-}
-
-// gogoMessage is a message of etcd before 3.7.
-type gogoMessage interface {
-	Marshal() ([]byte, error)
-	Unmarshal([]byte) error
+	return findEtcdMetric(prometheus.NewCounter(prometheus.CounterOpts{Name: name, Help: help}))
 }
 
 func (codec) Name() string { return "proto" }
 
+// maxPooledBytes limits the responses that reuse a buffer. The pool would keep a larger one after the ReadGate has freed its memory.
+const maxPooledBytes = 4 << 20
+
 func (codec) Marshal(message any) (mem.BufferSlice, error) {
-	encoded, err := marshal(message)
+	if m, ok := message.(proto.Message); ok { // since etcd 3.7
+		if size := proto.Size(m); !mem.IsBelowBufferPoolingThreshold(size) && size <= maxPooledBytes {
+			pool := mem.DefaultBufferPool()
+			buffer := pool.Get(size)
+			_, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend((*buffer)[:0], m)
+			sentBytes.Add(float64(size))
+			return mem.BufferSlice{mem.NewBuffer(buffer, pool)}, err
+		}
+	}
+
+	encoded, err := etcdrpc.Marshal(message)
 	sentBytes.Add(float64(len(encoded)))
 	return mem.BufferSlice{mem.SliceBuffer(encoded)}, err
-}
-
-func marshal(message any) ([]byte, error) {
-	if m, ok := message.(gogoMessage); ok {
-		return m.Marshal()
-	}
-	return proto.Marshal(message.(proto.Message))
 }
 
 // undecodedTag starts the unknown field in which a message carries its own encoding. A client that sends it gains nothing.
@@ -99,9 +98,9 @@ func (codec) Unmarshal(data mem.BufferSlice, message any) error {
 	field = protowire.AppendVarint(append(field, undecodedTag...), uint64(data.Len()))
 	encoded := field[len(field) : len(field)+data.Len()]
 	data.CopyTo(encoded)
-	if _, isTxn := message.(*pb.TxnRequest); !isTxn && len(encoded) <= min(freeRequestBytes, MaxStrangerBytes) && !bytes.HasPrefix(encoded, gzipMagic) {
+	if _, isTxn := message.(*pb.TxnRequest); !isTxn && len(encoded) <= min(membudget.FreeRequestBytes, MaxStrangerBytes) && !bytes.HasPrefix(encoded, gzipMagic) {
 		receivedBytes.Add(float64(len(encoded)))
-		return unmarshal(encoded, message)
+		return etcdrpc.Unmarshal(encoded, message)
 	}
 	swapUnknownFields(message, field[:len(field)+len(encoded)])
 	return nil
@@ -135,18 +134,18 @@ func (f *Filter) decode(r *request) (err error) {
 	if r.undecoded == nil {
 		return nil
 	}
-	encoded, size, c := r.undecoded, len(r.undecoded), callOf(r.ctx)
+	encoded, size, c := r.undecoded, len(r.undecoded), membudget.CallOf(r.ctx)
 	isCompressed := bytes.HasPrefix(encoded, gzipMagic) && size > 4
 	if r.undecoded = nil; isCompressed { // The trailer has the size of the content. inflate does not read beyond it.
 		size = int(binary.LittleEndian.Uint32(encoded[size-4:]))
 	}
 	switch {
-	case max(size, len(encoded)) > MaxStrangerBytes && (r.caller.refusal != nil || r.method == loginMethod):
+	case max(size, len(encoded)) > MaxStrangerBytes && (r.caller.Refusal != nil || r.method == etcdrpc.LoginMethod):
 		return rpctypes.ErrGRPCRequestTooLarge
 	case size > f.maxMessageBytes():
 		return status.Errorf(codes.ResourceExhausted, "grpc: received message after decompression larger than max %d", f.maxMessageBytes())
-	case !c.chargeDecoded(int64(size)):
-		return errCallerMemory
+	case !c.ChargeDecoded(int64(size)):
+		return membudget.ErrShareFull
 	case isCompressed:
 		if encoded, err = inflate(encoded, size); err != nil {
 			return status.Errorf(codes.Internal, "grpc: failed to read decompressed data: %v", err)
@@ -158,12 +157,12 @@ func (f *Filter) decode(r *request) (err error) {
 		if err = scanTxn(encoded, 1, &budget); errors.Is(err, rpctypes.ErrGRPCTooManyOps) {
 			return err
 		}
-		if !c.chargeDecoded(int64(size + (f.maxElements()-budget)*elementCost)) {
-			return errCallerMemory
+		if !c.ChargeDecoded(int64(size + (f.maxElements()-budget)*membudget.ElementCost)) {
+			return membudget.ErrShareFull
 		}
 	}
 	if err == nil {
-		err = unmarshal(encoded, r.message)
+		err = etcdrpc.Unmarshal(encoded, r.message)
 	}
 	if err != nil {
 		return status.Errorf(codes.Internal, "grpc: failed to unmarshal the received message: %v", err)
@@ -186,50 +185,24 @@ func inflate(compressed []byte, size int) ([]byte, error) {
 	return content[:size], nil
 }
 
-func unmarshal(encoded []byte, message any) error {
-	if m, ok := message.(gogoMessage); ok {
-		return m.Unmarshal(encoded)
-	}
-	return proto.Unmarshal(encoded, message.(proto.Message))
-}
-
 // scanTxn checks the depth of an encoded transaction, and subtracts its elements from the budget.
 func scanTxn(encoded []byte, depth int, budget *int) error {
 	const successField, failureField, requestTxnField = 2, 3, 4 // in etcd's rpc.proto
 	if depth > maxTxnDepth {
 		return rpctypes.ErrGRPCTooManyOps
 	}
-	return scanFields(encoded, func(number protowire.Number, element []byte) error {
+	return etcdrpc.ScanFields(encoded, func(number protowire.Number, element []byte) error {
 		if *budget--; *budget < 0 {
 			return rpctypes.ErrGRPCTooManyOps
 		}
 		if number != successField && number != failureField {
 			return nil
 		}
-		return scanFields(element, func(number protowire.Number, nested []byte) error {
+		return etcdrpc.ScanFields(element, func(number protowire.Number, nested []byte) error {
 			if number != requestTxnField {
 				return nil
 			}
 			return scanTxn(nested, depth+1, budget)
 		})
 	})
-}
-
-// scanFields visits the length-delimited fields of an encoded message.
-func scanFields(encoded []byte, visit func(protowire.Number, []byte) error) error {
-	for len(encoded) > 0 {
-		number, wireType, length := protowire.ConsumeField(encoded)
-		if length < 0 {
-			return protowire.ParseError(length)
-		}
-		if wireType == protowire.BytesType {
-			_, _, tagLength := protowire.ConsumeTag(encoded)
-			value, _ := protowire.ConsumeBytes(encoded[tagLength:])
-			if err := visit(number, value); err != nil {
-				return err
-			}
-		}
-		encoded = encoded[length:]
-	}
-	return nil
 }

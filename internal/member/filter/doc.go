@@ -9,7 +9,13 @@
 //   - stream.go ends an open stream once its user has lost access.
 //
 // After a change of a user, the filter makes etcd 3.5 commit its database (etcd_defects.go).
-// The filter also answers logins, with tokens of its own (login.go), and remembers who has written which revision (writers.go).
+//
+// The packages below this one keep the state that the checks use:
+//
+//   - authn finds the user of a request, and answers logins.
+//   - membudget bounds the memory of each caller.
+//   - timeshare divides the time of etcd's apply loop, and oldwatch charges it for watches that are far behind.
+//   - writers remembers who has written which revision.
 //
 // "Root" is a user with etcd's role root, and every admitted caller while authentication is off. A "stranger" is a caller that the
 // member does not admit. See docs/security.md and docs/decisions/0076-request-filter.md.

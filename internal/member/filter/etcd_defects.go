@@ -18,6 +18,8 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/filter/authn"
+	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
 )
 
 // deduplicateWatchFilters keeps one filter of each kind. etcd runs the whole list for each event, while all writes wait.
@@ -52,7 +54,7 @@ func (f *Filter) checkEnums(r *request) (err error) {
 			err = refusal
 		}
 	}
-	walk(r.message, func(part any) {
+	etcdrpc.Walk(r.message, func(part any) {
 		switch p := part.(type) {
 		case *pb.RangeRequest:
 			require(pb.RangeRequest_SortOrder_name, int32(p.SortOrder), errInvalidSort)
@@ -78,7 +80,7 @@ func (f *Filter) checkEnums(r *request) (err error) {
 // Affects: etcd 3.5, 3.6 and 3.7 (https://github.com/etcd-io/etcd/pull/22395 covers a part).
 // Tests: TestHostileClient/requests_that_etcd_mishandles, TestPutsAgainstDeletes.
 func (f *Filter) checkPutsAgainstDeletes(r *request) (err error) {
-	walk(r.message, func(part any) {
+	etcdrpc.Walk(r.message, func(part any) {
 		if txn, ok := part.(*pb.TxnRequest); ok && err == nil && (deletesPutKey(txn.GetSuccess()) || deletesPutKey(txn.GetFailure())) {
 			err = rpctypes.ErrGRPCDuplicateKey
 		}
@@ -100,7 +102,7 @@ func deletesPutKey(branch []*pb.RequestOp) bool {
 	var puts []put
 	deletes := map[*pb.DeleteRangeRequest]int{}
 	for i := range branch {
-		walkOperations(branch[i:i+1], func(part any) {
+		etcdrpc.WalkOperations(branch[i:i+1], func(part any) {
 			switch p := part.(type) {
 			case *pb.PutRequest:
 				puts = append(puts, put{PutRequest: p, operation: i})
@@ -138,7 +140,7 @@ var errPastRead = status.Error(codes.InvalidArgument,
 func (f *Filter) checkPastReads(r *request) error {
 	txn, _ := r.message.(*pb.TxnRequest)
 	readsPast := func(op *pb.RequestOp) bool { return op.GetRequestRange().GetRevision() != 0 }
-	for _, branch := range branchesOf(txn) {
+	for _, branch := range etcdrpc.BranchesOf(txn) {
 		if slices.ContainsFunc(branch, readsPast) && slices.ContainsFunc(branch, isProposed) && f.hasMemberBefore(7) {
 			return errPastRead
 		}
@@ -217,7 +219,7 @@ func (f *Filter) commitUserChange(message any) {
 		return
 	}
 	// The caller may have just given up its own access.
-	ctx, cancel := context.WithTimeout(AsRoot(context.Background()), commitTimeout)
+	ctx, cancel := context.WithTimeout(authn.AsRoot(context.Background()), commitTimeout)
 	defer cancel()
 	lease, err := f.etcd.LeaseGrant(ctx, &pb.LeaseGrantRequest{TTL: int64(commitTimeout.Seconds())})
 	if err == nil {

@@ -4,12 +4,9 @@ import (
 	"context"
 	"net"
 	"testing"
-	"time"
 
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3rpc"
-	"go.uber.org/zap"
-	"go.uber.org/zap/zapcore"
 	"go.uber.org/zap/zaptest/observer"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
@@ -18,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/records"
 	"github.com/quorate/quorate/internal/member/clientconn"
-	"github.com/quorate/quorate/test/startrace"
+	"github.com/quorate/quorate/test/bareetcd"
 )
 
 // healthyMember is a Member that serves everybody and has room for everything.
@@ -27,6 +24,7 @@ type healthyMember struct{}
 func (healthyMember) IsRemovedOrStopping() bool                          { return false }
 func (healthyMember) AwaitsCheck() bool                                  { return false }
 func (healthyMember) AwaitAdmission(context.Context) bool                { return true }
+func (healthyMember) WithholdsKeys() bool                                { return false }
 func (healthyMember) IsGated(string) bool                                { return false }
 func (healthyMember) IsFenced(bool) bool                                 { return false }
 func (healthyMember) FindFullVolume() (etcd.MemberName, bool)            { return "", false }
@@ -34,9 +32,11 @@ func (healthyMember) FindNearlyFullVolume(int64) (etcd.MemberName, bool) { retur
 func (healthyMember) FindFullLog() (etcd.MemberName, bool)               { return "", false }
 func (healthyMember) RecordLargeWrite(int64)                             {}
 
+func (healthyMember) NoteDefragmentation() {}
+
 func (healthyMember) VisitRecords(int64, int64, func(records.Record) bool) error { return nil }
 
-// filteredEtcd is a real etcd with one member behind the filter. It has no ports and does not sync, so it starts in milliseconds.
+// filteredEtcd is a real etcd with one member behind the filter.
 type filteredEtcd struct {
 	*embed.Etcd
 	conn   *grpc.ClientConn
@@ -62,24 +62,8 @@ func (l plaintextListener) Accept() (net.Conn, error) {
 // runEtcd starts etcd on dir, calls use, and stops etcd.
 func runEtcd(t testing.TB, dir string, use func(filteredEtcd)) {
 	t.Helper()
-	config := embed.NewConfig()
-	config.Dir, config.ListenPeerUrls, config.ListenClientUrls = dir, nil, nil
-	config.TickMs, config.ElectionMs, config.UnsafeNoFsync, config.BcryptCost = 5, 25, true, 4
-	config.ClientTLSInfo.ClientCertAuth = true
-	observed, logs := observer.New(zap.ErrorLevel)
-	printed := zap.NewExample(zap.IncreaseLevel(zap.DPanicLevel)).Core()
-	config.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.New(zapcore.NewTee(printed, observed), startrace.Ignore()))
-	e, err := embed.StartEtcd(config)
-	must(t, err)
+	e, logs := bareetcd.Start(t, dir)
 	defer e.Close()
-	select {
-	case <-e.Server.ReadyNotify():
-	case <-time.After(time.Minute):
-		t.Fatal("etcd does not become ready")
-	}
-	for e.Server.ClusterVersion() == nil {
-		time.Sleep(time.Millisecond)
-	}
 
 	conns := clientconn.NewTable(func(bool) clientconn.Admission { return clientconn.AdmitAll }, 0)
 	f := New(e.Server, Config{Member: healthyMember{}, TokenKey: []byte("key")})

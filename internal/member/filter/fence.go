@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/filter/pace"
 )
 
 const (
@@ -32,7 +33,7 @@ var (
 func (*Filter) protectMembership(r *request) error {
 	switch r.message.(type) {
 	case *pb.MemberAddRequest, *pb.MemberRemoveRequest, *pb.MemberUpdateRequest, *pb.MemberPromoteRequest:
-		if r.caller.commonName == "" {
+		if r.caller.CommonName == "" {
 			return errMembership
 		}
 	}
@@ -54,8 +55,8 @@ func (f *Filter) holdWhileFenced(r *request) error {
 	if !isStoppedByFence(r) || !f.member.IsFenced(false) {
 		return nil
 	}
-	for deadline := time.Now().Add(waitBudget(r.ctx, maxFenceWait)); time.Now().Before(deadline); {
-		if err := sleep(r.ctx, fencePollInterval); err != nil || !f.member.IsFenced(false) {
+	for deadline := time.Now().Add(pace.WaitBudget(r.ctx, maxFenceWait)); time.Now().Before(deadline); {
+		if err := pace.Sleep(r.ctx, fencePollInterval); err != nil || !f.member.IsFenced(false) {
 			return err
 		}
 	}

@@ -1,8 +1,10 @@
 package filter
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"math"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -19,6 +21,11 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/records"
+	"github.com/quorate/quorate/internal/member/filter/authn"
+	"github.com/quorate/quorate/internal/member/filter/membudget"
+	"github.com/quorate/quorate/internal/member/filter/oldwatch"
+	"github.com/quorate/quorate/internal/member/filter/pace"
+	"github.com/quorate/quorate/internal/member/filter/writers"
 )
 
 // Member provides the facts that only the agent has. Its methods are called concurrently, for each request.
@@ -31,6 +38,8 @@ type Member interface {
 	AwaitsCheck() bool
 	// AwaitAdmission waits briefly for the check of a cold start, and reports whether clients may use the data.
 	AwaitAdmission(ctx context.Context) bool
+	// WithholdsKeys reports whether the keys may be damaged.
+	WithholdsKeys() bool
 	// IsFenced reports whether a move has stopped all writes. Unless reread is true, it may miss a fence that was just raised.
 	IsFenced(reread bool) bool
 	// FindFullVolume returns this member if its volume has no room even for small puts.
@@ -42,20 +51,28 @@ type Member interface {
 	FindFullLog() (etcd.MemberName, bool)
 	// RecordLargeWrite notes that a large write is about to be proposed.
 	RecordLargeWrite(bytes int64)
+	// NoteDefragmentation is called after etcd has copied its database into a new file.
+	NoteDefragmentation()
 	// VisitRecords visits the records of the revisions from first to last, inclusive, until visit returns false. It blocks no write.
 	VisitRecords(first, last int64, visit func(records.Record) bool) error
 }
 
 // Filter checks the requests to one running etcd. It is safe for concurrent use.
 type Filter struct {
-	etcd   *etcdserver.EtcdServer
-	member Member
+	// Auth knows the users.
+	Auth *authn.Authenticator
 
-	tokenKey atomic.Pointer[[]byte]
-	tokenTTL time.Duration
+	etcd     *etcdserver.EtcdServer
+	member   Member
 	ownFence etcd.Fence
 
-	accounts accountCache
+	memory     *membudget.Budget
+	readGate   *membudget.ReadGate
+	readSizes  membudget.ReadSizes
+	measuring  *semaphore.Weighted // see measureList
+	oldWatches *oldwatch.Searcher
+	writers    *writers.Recorder
+
 	loads    loadTable
 	streams  sync.Map            // set of *stream
 	inFlight *semaphore.Weighted // bytes of large writes
@@ -66,22 +83,15 @@ type Filter struct {
 
 	requestNanos atomic.Int64 // see RequestTime
 
-	callerMemory int64
-	strangers    sync.Map // *stranger by name
-	strangerRate bucket
-	httpCalls    sync.Map // *call by ID
+	strangerRate pace.Bucket
+	httpCalls    sync.Map // *membudget.Call by ID
 	lastCallID   atomic.Uint64
 
 	logins, anonymousLogins *semaphore.Weighted
 
-	watchSearch watchSearch
-
-	writers writeRecord
-
-	// recentIndex is the applied index at the Sweep before the last one. The other fields are used only by Sweep.
-	recentIndex atomic.Uint64
-	sweptIndex  uint64
-	sweptState  authState
+	// These are used only by Sweep.
+	sweptState      authn.State
+	hadWaitingReads bool
 }
 
 // Config is what a Filter needs besides its etcd.
@@ -95,20 +105,24 @@ type Config struct {
 	OwnFence etcd.Fence
 	// CallerMemory is how many bytes the open requests of one user may take. Its connections and unread responses may each take as many.
 	CallerMemory int64
+	// ReadMemory is how many bytes the responses to all callers may take before a list waits. Zero means no limit.
+	ReadMemory int64
 }
 
 // New returns the filter for an etcd that accepts certificates as users. The caller must call Sweep every SweepInterval.
 func New(server *etcdserver.EtcdServer, config Config) *Filter {
 	logins := int64(max(2, runtime.GOMAXPROCS(0)/2))
 	f := &Filter{
-		etcd: server, member: config.Member, tokenTTL: config.TokenTTL, ownFence: config.OwnFence,
+		Auth: authn.New(server, config.TokenKey, config.TokenTTL), etcd: server, member: config.Member, ownFence: config.OwnFence,
 		inFlight: semaphore.NewWeighted(maxInFlightBytes), logins: semaphore.NewWeighted(logins), anonymousLogins: semaphore.NewWeighted(logins),
-		proposals: semaphore.NewWeighted(allProposals),
+		proposals: semaphore.NewWeighted(allProposals), measuring: semaphore.NewWeighted(1),
 	}
-	f.watchSearch.turn = semaphore.NewWeighted(1)
-	f.callerMemory = max(config.CallerMemory, 8*int64(server.Cfg.MaxRequestBytes))
-	f.watchSearch.index.maxBytes = int(f.callerMemory / 2)
-	f.SetTokenKey(config.TokenKey)
+
+	callerMemory := max(config.CallerMemory, 8*int64(server.Cfg.MaxRequestBytes))
+	f.memory = membudget.New(callerMemory, func(c *authn.Caller) *membudget.Use { return &f.loads.find(c).memory })
+	f.readGate = membudget.NewReadGate(cmp.Or(config.ReadMemory, math.MaxInt64))
+	f.oldWatches = oldwatch.NewSearcher(server, config.Member.VisitRecords, int(callerMemory/2))
+	f.writers = writers.NewRecorder(server, config.Member.VisitRecords)
 	return f
 }
 
@@ -120,7 +134,7 @@ type request struct {
 	// undecoded is the encoding of message, unless that is complete.
 	undecoded []byte
 	proposal  proposal
-	caller    caller
+	caller    authn.Caller
 	load      *userLoad
 	// opensStream is true for the opening of a stream. Only its messages count as load.
 	opensStream bool
@@ -128,6 +142,9 @@ type request struct {
 	releasesLock bool
 	// blocking is the estimated time in the apply loop, if the request is charged for it.
 	blocking time.Duration
+	// reservation, unless it is nil, is the memory for the response. database is the state from before a list.
+	reservation *membudget.Reservation
+	database    membudget.Database
 	// releases free what the checks hold until etcd has responded.
 	releases []func()
 	// expiry runs releases if etcd does not respond. It is nil until the request is passed to etcd.
@@ -147,11 +164,20 @@ func (f *Filter) ServeUnary(ctx context.Context, method string, message any, nex
 	}
 	defer f.observeDuration(r, time.Now())
 	response, err := f.forward(r, r.listInTurn(next))
-	if err == nil {
-		f.commitUserChange(message)
+	if err != nil {
+		return nil, err
 	}
-	matchScheme(r.caller.conn, response)
-	return chargeResponse(r, response, err)
+
+	if _, ok := message.(*pb.DefragmentRequest); ok {
+		f.member.NoteDefragmentation()
+	}
+	f.commitUserChange(message)
+	matchScheme(r.caller.Conn, response)
+	if err := membudget.CallOf(r.ctx).ChargeResponse(response, r.proposal.bytes == 0); err != nil {
+		return nil, err
+	}
+	f.holdResponse(r, response)
+	return response, nil
 }
 
 // maxAttempts limits how often a request is passed to etcd. etcd refuses it, without any effect, if any user changes while it
@@ -174,16 +200,16 @@ func (f *Filter) forward(r *request, next grpc.UnaryHandler) (any, error) {
 		if err := f.reauthorize(r); err != nil {
 			return nil, err
 		}
-		response, err := f.callAndRecord(r, next)
+		response, err := f.writers.CallAndRecord(r.ctx, &r.caller, r.message, next)
 		switch {
 		case errors.Is(err, rpctypes.ErrGRPCAuthOldRevision) && attempt < maxAttempts:
 			continue
 		case errors.Is(err, rpctypes.ErrGRPCCorrupt) && f.member.IsFenced(true): // The fence was raised after the check.
 			return nil, errFenced
-		case r.caller.authenticated && r.proposal.bytes == 0:
+		case r.caller.Authenticated && r.proposal.bytes == 0:
 			// A member that was behind may learn only during a read that the token has ended. A write would be outdated instead.
-			if c := f.refresh(r.caller); c.refusal != nil && c.state.Enabled {
-				return nil, c.refusal
+			if c := f.Auth.Refresh(r.caller); c.Refusal != nil && c.State.Enabled {
+				return nil, c.Refusal
 			}
 		}
 		return response, err
@@ -192,7 +218,7 @@ func (f *Filter) forward(r *request, next grpc.UnaryHandler) (any, error) {
 
 func (f *Filter) newRequest(ctx context.Context, method string, message any) *request {
 	r := &request{method: method, caller: f.identify(ctx, method)}
-	r.ctx, r.load = presentCaller(ctx, &r.caller), f.loads.find(&r.caller)
+	r.ctx, r.load = authn.PresentCaller(ctx, &r.caller), f.loads.find(&r.caller)
 	if r.message = message; message != nil {
 		r.undecoded = takeUndecoded(message)
 		r.proposal = describeProposal(message)
@@ -212,6 +238,7 @@ func (r *request) startExpiry() {
 }
 
 func (r *request) finish() {
+	r.reservation.Release()
 	if r.expiry == nil || r.ctx.Err() == nil && r.expiry.Stop() {
 		r.release()
 	}
@@ -234,7 +261,7 @@ func (f *Filter) admit(r *request) error {
 }
 
 func (f *Filter) runChecks(r *request) error {
-	if err := callOf(r.ctx).refusal; err != nil {
+	if err := membudget.CallOf(r.ctx).Refusal; err != nil {
 		return err
 	}
 	for _, c := range checks {
@@ -251,10 +278,11 @@ const SweepInterval = time.Second
 
 // Sweep ends the streams whose users have lost access, and drops the state of deleted users and idle strangers. It must not run concurrently.
 func (f *Filter) Sweep() {
-	f.forgetIdleStrangers()
-	f.recentIndex.Store(f.sweptIndex)
-	f.sweptIndex = f.etcd.AppliedIndex()
-	state := f.authState()
+	f.memory.ForgetIdleStrangers()
+	f.oldWatches.Tick()
+	f.sweepReads()
+
+	state := f.Auth.State()
 	if state == f.sweptState {
 		return
 	}
@@ -262,11 +290,11 @@ func (f *Filter) Sweep() {
 		s.(*stream).reverify()
 	}
 	if state.Enabled {
-		accounts, err := f.currentAccounts()
+		accounts, err := f.Auth.CurrentAccounts()
 		if err != nil {
 			return
 		}
-		f.loads.retain(accounts)
+		f.loads.retain(accounts.Has)
 	}
 	f.sweptState = state
 }
@@ -296,23 +324,4 @@ func (f *Filter) recoverIfStopping(err *error) {
 		f.etcd.Logger().Warn("a request panicked in a removed or stopping member", zap.Any("cause", cause), zap.Stack("stack"))
 		*err = ErrStopping
 	}
-}
-
-// sleep waits for d. It returns a gRPC status if the client gives up first.
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return status.FromContextError(ctx.Err()).Err()
-	}
-}
-
-// waitBudget returns how long a request may wait for a limit. It leaves half of the time until the deadline, so that the
-// client receives the refusal with its cause instead of a timeout.
-func waitBudget(ctx context.Context, longest time.Duration) time.Duration {
-	if deadline, ok := ctx.Deadline(); ok {
-		return max(0, min(longest, time.Until(deadline)/2))
-	}
-	return longest
 }

@@ -14,6 +14,8 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/protobuf/types/known/emptypb"
+
+	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
 )
 
 const requestsPerInput = 300
@@ -93,7 +95,7 @@ func (e filteredEtcd) sendRequests(t *testing.T, g *generator) {
 		}
 		g.revision = e.Server.KV().Rev()
 		ctx, c := pick(g, root, user), g.call()
-		if c.method != watchMethod {
+		if c.method != etcdrpc.WatchMethod {
 			checkResponse(ctx, e.invoke(ctx, c))
 			continue
 		}

@@ -10,6 +10,8 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
+
+	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
 )
 
 // generator makes requests from few keys and many edge cases, so that they collide. The bytes of the fuzzer's input make
@@ -165,7 +167,7 @@ func (g *generator) call() rpc {
 	case 4:
 		return rpc{"/etcdserverpb.KV/Compact", &pb.CompactionRequest{Revision: g.pastRevision(), Physical: g.oneIn(2)}}
 	case 5:
-		return rpc{watchMethod, g.watch()}
+		return rpc{etcdrpc.WatchMethod, g.watch()}
 	case 6:
 		return pick(g,
 			rpc{"/etcdserverpb.Lease/LeaseGrant", &pb.LeaseGrantRequest{ID: g.leaseID(), TTL: pick[int64](g, 600, 9e9, math.MaxInt64)}},
@@ -184,7 +186,7 @@ func (g *generator) rareCall() rpc {
 	leader := rarely(g, 5, &v3electionpb.LeaderKey{Name: g.key(), Key: g.key(), Rev: g.pastRevision(), Lease: g.leaseID()}, nil)
 	permission := rarely(g, 5, &authpb.Permission{PermType: authpb.Permission_Type(g.enum(3)), Key: g.key(), RangeEnd: g.rangeEnd()}, nil)
 	return pick(g,
-		rpc{keepAliveMethod, &pb.LeaseKeepAliveRequest{ID: g.leaseID()}},
+		rpc{etcdrpc.KeepAliveMethod, &pb.LeaseKeepAliveRequest{ID: g.leaseID()}},
 		rpc{"/etcdserverpb.Lease/LeaseTimeToLive", &pb.LeaseTimeToLiveRequest{ID: g.leaseID(), Keys: true}},
 		rpc{"/etcdserverpb.Maintenance/Alarm", &pb.AlarmRequest{Action: pb.AlarmRequest_AlarmAction(g.enum(4)), Alarm: pick[pb.AlarmType](g, 0, 99)}},
 		rpc{"/etcdserverpb.Maintenance/HashKV", &pb.HashKVRequest{Revision: g.pastRevision()}},
@@ -195,7 +197,7 @@ func (g *generator) rareCall() rpc {
 		rpc{"/etcdserverpb.Cluster/MemberUpdate", &pb.MemberUpdateRequest{ID: uint64(g.leaseID()), PeerURLs: []string{g.name()}}},
 		rpc{"/etcdserverpb.Cluster/MemberRemove", &pb.MemberRemoveRequest{ID: uint64(g.leaseID())}},
 		rpc{"/etcdserverpb.Cluster/MemberPromote", &pb.MemberPromoteRequest{ID: uint64(g.leaseID())}},
-		rpc{loginMethod, &pb.AuthenticateRequest{Name: g.name(), Password: g.name()}},
+		rpc{etcdrpc.LoginMethod, &pb.AuthenticateRequest{Name: g.name(), Password: g.name()}},
 		rpc{"/etcdserverpb.Auth/UserAdd", &pb.AuthUserAddRequest{Name: g.name(), Password: g.name()}},
 		rpc{"/etcdserverpb.Auth/UserGet", &pb.AuthUserGetRequest{Name: g.name()}},
 		rpc{"/etcdserverpb.Auth/UserDelete", &pb.AuthUserDeleteRequest{Name: g.name()}},

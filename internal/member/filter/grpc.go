@@ -12,6 +12,8 @@ import (
 	"google.golang.org/grpc/tap"
 
 	"github.com/quorate/quorate/internal/member/clientconn"
+	"github.com/quorate/quorate/internal/member/filter/authn"
+	"github.com/quorate/quorate/internal/member/filter/membudget"
 )
 
 // MaxHeaderBytes limits the headers of a request. gRPC's default is 16 MiB.
@@ -22,7 +24,7 @@ const MaxHeaderBytes = 64 << 10
 func (f *Filter) ServerOptions() []grpc.ServerOption {
 	return []grpc.ServerOption{
 		grpc.MaxHeaderListSize(MaxHeaderBytes),
-		grpc.StaticStreamWindowSize(StreamWindow), grpc.StaticConnWindowSize(ConnWindow),
+		grpc.StaticStreamWindowSize(membudget.StreamWindow), grpc.StaticConnWindowSize(membudget.ConnWindow),
 		grpc.ReadBufferSize(0), // for clientconn.FollowFrames
 		grpc.InTapHandle(f.screenCall),
 		grpc.ForceServerCodecV2(codec{}),
@@ -36,7 +38,7 @@ func (f *Filter) ServerOptions() []grpc.ServerOption {
 // Affects: gRPC-Go before 1.86, which has the fix. The members of etcd 3.5 and 3.6 are built with an earlier one.
 // Tests: TestStrangerIsBounded/long_deadlines.
 func (f *Filter) screenCall(ctx context.Context, info *tap.Info) (context.Context, error) {
-	if ctx.Value(callKey{}) != nil { // Since 1.86, gRPC also shows here the calls behind an HTTP server, which WrapScreen has seen.
+	if membudget.FindCall(ctx) != nil { // Since 1.86, gRPC also shows here the calls behind an HTTP server, which WrapScreen has seen.
 		return ctx, nil
 	}
 	from, _ := peer.FromContext(ctx)
@@ -44,29 +46,29 @@ func (f *Filter) screenCall(ctx context.Context, info *tap.Info) (context.Contex
 	if conn == nil { // The JSON gateway calls for a request that WrapScreen has charged.
 		c, isOpen := f.httpCalls.Load(strings.Join(info.Header[gatewayCallKey], ""))
 		if !isOpen {
-			return &call{Context: ctx, refusal: rpctypes.ErrGRPCCanceled}, nil
+			return &membudget.Call{Context: ctx, Refusal: rpctypes.ErrGRPCCanceled}, nil
 		}
-		cleanMetadata(&c.(*call).caller, info.Header.Get, info.Header.Delete)
-		return context.WithValue(ctx, callKey{}, c), nil
+		cleanMetadata(&c.(*membudget.Call).Caller, info.Header.Get, info.Header.Delete)
+		return membudget.WithCall(ctx, c.(*membudget.Call)), nil
 	}
-	id := takeIdentity(conn, info.FullMethodName, grpcTokenHeaders, info.Header.Get, info.Header.Delete)
-	c, err := f.screen(ctx, id, info.FullMethodName, info.Header, grpcCallCost)
-	if _, hasDeadline := ctx.Deadline(); err != nil && (!hasDeadline || c.caller.authenticated) {
+	id := authn.TakeIdentity(conn, info.FullMethodName, authn.GRPCTokenHeaders, info.Header.Get, info.Header.Delete)
+	c, err := f.screen(ctx, id, info.FullMethodName, info.Header, membudget.GRPCCallCost)
+	if _, hasDeadline := ctx.Deadline(); err != nil && (!hasDeadline || c.Caller.Authenticated) {
 		c.End()
 		return ctx, err
 	}
-	if c.refusal = err; errors.Is(err, errCallerMemory) {
+	if c.Refusal = err; errors.Is(err, membudget.ErrShareFull) {
 		_ = conn.Close()
 	}
-	if cleanMetadata(&c.caller, info.Header.Get, info.Header.Delete); c.isLimited() {
+	if cleanMetadata(&c.Caller, info.Header.Get, info.Header.Delete); c.IsLimited() || returnsKeys(info.FullMethodName) {
 		conn.TrackCall(c)
 	}
 	return c, nil
 }
 
 // cleanMetadata removes the headers that etcd must not see.
-func cleanMetadata(c *caller, get func(string) []string, remove func(string)) {
-	if c.hasToken {
+func cleanMetadata(c *authn.Caller, get func(string) []string, remove func(string)) {
+	if c.HasToken {
 		remove("grpcgateway-accept") // With it, etcd would ignore the user that presentCaller names.
 	}
 	if slices.ContainsFunc(get(rpctypes.MetadataClientAPIVersionKey), isUnknownAPIVersion) {

@@ -13,6 +13,9 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
+	"github.com/quorate/quorate/internal/member/filter/membudget"
 )
 
 // IsGRPC reports whether a request to an HTTP server is a gRPC call.
@@ -51,7 +54,7 @@ const gatewayCallKey = "quorate-call"
 // Tests: TestHostileClient/large_messages.
 func (f *Filter) WrapJSON(gateway http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		call, id := callOf(r.Context()), strconv.FormatUint(f.lastCallID.Add(1), 10)
+		call, id := membudget.CallOf(r.Context()), strconv.FormatUint(f.lastCallID.Add(1), 10)
 		f.httpCalls.Store(id, call)
 		defer f.httpCalls.Delete(id)
 		r.Header.Set("Grpc-Metadata-"+gatewayCallKey, id)
@@ -62,11 +65,11 @@ func (f *Filter) WrapJSON(gateway http.Handler) http.Handler {
 			// Base64 adds a third, and the names of fields add more.
 			maxBytes: 2*int(f.etcd.Cfg.MaxRequestBytes) + MaxHeaderBytes, maxValues: 4 * f.maxElements(),
 		}
-		c := call.caller
+		c := call.Caller
 		if r.ContentLength < 0 || r.ContentLength > MaxStrangerBytes {
 			c = f.identify(ctx, "")
 		}
-		if c.refusal != nil {
+		if c.Refusal != nil {
 			body.maxBytes = MaxStrangerBytes
 		}
 		r = r.WithContext(ctx)
@@ -76,8 +79,8 @@ func (f *Filter) WrapJSON(gateway http.Handler) http.Handler {
 			load := f.loads.find(&c)
 			load.requests.Inc()
 			load.countRefusal(sizeCheck)
-			if c.refusal != nil && jsonMethods[r.URL.Path] != loginMethod {
-				refused.error = c.refusal // A client with an expired token must log in again.
+			if c.Refusal != nil && jsonMethods[r.URL.Path] != etcdrpc.LoginMethod {
+				refused.error = c.Refusal // A client with an expired token must log in again.
 			}
 			WriteRefusal(w, r, refused.error)
 		}
@@ -119,7 +122,7 @@ const maxJSONDepth = 3*maxTxnDepth + 1
 // strings and messages, and leaves the syntax to the decoder.
 type limitedJSON struct {
 	io.ReadCloser
-	call                *call
+	call                *membudget.Call
 	refuse              func(error)
 	maxBytes, maxValues int
 	isStream            bool // the limits apply to each message instead of the whole body
@@ -160,8 +163,8 @@ func (j *limitedJSON) scan(c byte) error {
 		j.depth++
 		j.values++
 	case '}', ']':
-		if j.depth--; j.depth == 0 && !j.call.chargeDecoded(int64(j.bytes+j.values*elementCost/2)) { // An empty element counts as two values.
-			return errCallerMemory
+		if j.depth--; j.depth == 0 && !j.call.ChargeDecoded(int64(j.bytes+j.values*membudget.ElementCost/2)) { // An empty element counts as two values.
+			return membudget.ErrShareFull
 		}
 		if j.depth == 0 && j.isStream {
 			j.bytes, j.values = 0, 0

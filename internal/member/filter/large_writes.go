@@ -7,6 +7,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/filter/pace"
 )
 
 // etcd limits its log only by entries, and appends every proposal to it, even one that it then rejects for a NOSPACE alarm.
@@ -26,12 +27,12 @@ func (f *Filter) awaitLogMemory(r *request) error {
 	if !r.proposal.isLarge() {
 		return nil
 	}
-	deadline, weight := time.Now().Add(waitBudget(r.ctx, maxLogWait)), min(r.proposal.bytes, maxInFlightBytes)
+	deadline, weight := time.Now().Add(pace.WaitBudget(r.ctx, maxLogWait)), min(r.proposal.bytes, maxInFlightBytes)
 	if err := f.inFlight.Acquire(r.ctx, weight); err != nil {
 		return status.FromContextError(err).Err()
 	}
 	for name, full := f.member.FindFullLog(); full; name, full = f.member.FindFullLog() {
-		if !time.Now().Before(deadline) || sleep(r.ctx, logPollInterval) != nil {
+		if !time.Now().Before(deadline) || pace.Sleep(r.ctx, logPollInterval) != nil {
 			f.inFlight.Release(weight)
 			return status.Errorf(codes.ResourceExhausted, "etcdserver: the raft log of member %s is near its share of the memory limit, "+
 				"so large writes are rejected; retry later, or raise spec.podTemplate.resources.limits.memory", name)

@@ -16,6 +16,8 @@ import (
 	"go.etcd.io/etcd/server/v3/proxy/grpcproxy/adapter"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
+
+	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
 )
 
 // RegisterLockServices registers etcd's Lock and Election services so that each call acts as its own user. etcd gives all
@@ -45,11 +47,11 @@ type filteredKV struct {
 }
 
 func (k filteredKV) Txn(ctx context.Context, txn *pb.TxnRequest) (*pb.TxnResponse, error) {
-	return forwardStep(k.filter, k.filter.newRequest(ctx, "/etcdserverpb.KV/Txn", txn), k.KVServer.Txn)
+	return forwardStep(k.filter, k.filter.newRequest(ctx, etcdrpc.TxnMethod, txn), k.KVServer.Txn)
 }
 
 func (k filteredKV) Range(ctx context.Context, read *pb.RangeRequest) (*pb.RangeResponse, error) {
-	return forwardStep(k.filter, k.filter.newRequest(ctx, "/etcdserverpb.KV/Range", read), k.KVServer.Range)
+	return forwardStep(k.filter, k.filter.newRequest(ctx, etcdrpc.RangeMethod, read), k.KVServer.Range)
 }
 
 func (k filteredKV) DeleteRange(ctx context.Context, deletion *pb.DeleteRangeRequest) (*pb.DeleteRangeResponse, error) {
@@ -61,8 +63,8 @@ func (k filteredKV) DeleteRange(ctx context.Context, deletion *pb.DeleteRangeReq
 // forwardStep forwards one request of a call that has passed the checks, possibly long ago.
 func forwardStep[Request, Response any](f *Filter, r *request, next func(context.Context, Request) (*Response, error)) (*Response, error) {
 	defer r.finish()
-	if r.caller.refusal != nil && !r.releasesLock {
-		return nil, r.caller.refusal
+	if r.caller.Refusal != nil && !r.releasesLock {
+		return nil, r.caller.Refusal
 	}
 	if err := f.chargeBlockingTime(r); err != nil {
 		r.load.countRefusal(shareCheck)
@@ -80,7 +82,15 @@ type separateWatches struct {
 }
 
 func (w *separateWatches) Watch(ctx context.Context, key string, options ...clientv3.OpOption) clientv3.WatchChan {
-	return w.Watcher.Watch(metadata.AppendToOutgoingContext(ctx, "stream", strconv.FormatUint(w.count.Add(1), 10)), key, options...)
+	updates := w.Watcher.Watch(metadata.AppendToOutgoingContext(ctx, "stream", strconv.FormatUint(w.count.Add(1), 10)), key, options...)
+	end, isObserver := ctx.Value(endObserverKey{}).(func())
+	if !isObserver { // A call that waits for a lock reads its watch at once.
+		return updates
+	}
+
+	bounded := make(chan clientv3.WatchResponse)
+	go boundBacklog(ctx, updates, bounded, end)
+	return bounded
 }
 
 // randomLeases is assignLeaseID for the lease that etcd grants to a call that names none.

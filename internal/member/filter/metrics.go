@@ -1,6 +1,8 @@
 package filter
 
 import (
+	"errors"
+
 	"github.com/prometheus/client_golang/prometheus"
 )
 
@@ -28,4 +30,12 @@ var (
 
 func init() {
 	prometheus.MustRegister(requestsTotal, writtenBytesTotal, blockingSecondsTotal, openWatches, refusalsTotal, requestDuration)
+}
+
+// findEtcdMetric returns a metric that etcd has registered but does not export. It is described by one with the same name and help.
+func findEtcdMetric[Metric prometheus.Collector](like Metric) Metric {
+	if registered, ok := errors.AsType[prometheus.AlreadyRegisteredError](prometheus.Register(like)); ok {
+		return registered.ExistingCollector.(Metric)
+	}
+	return like
 }

@@ -4,23 +4,14 @@ import (
 	"crypto/rand"
 	"encoding/binary"
 	"fmt"
-	"math"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
-	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
-	"go.etcd.io/etcd/server/v3/auth"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 
 	"github.com/quorate/quorate/internal/lib/history"
-)
-
-const (
-	loginMethod     = "/etcdserverpb.Auth/Authenticate"
-	watchMethod     = "/etcdserverpb.Watch/Watch"
-	keepAliveMethod = "/etcdserverpb.Lease/LeaseKeepAlive"
-	revokeMethod    = "/etcdserverpb.Lease/LeaseRevoke"
-	alarmMethod     = "/etcdserverpb.Maintenance/Alarm"
+	"github.com/quorate/quorate/internal/member/filter/authn"
+	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
 )
 
 // audience says who may call a method while authentication is on.
@@ -36,7 +27,7 @@ const (
 // audiences lists gRPC methods and HTTP paths. All others are for root, including those of later etcd releases, and
 // LeaseLeases, which would reveal the IDs of other users' leases.
 var audiences = map[string]audience{
-	loginMethod:                    everybody,
+	etcdrpc.LoginMethod:            everybody,
 	"/grpc.health.v1.Health/Check": everybody,
 	"/grpc.health.v1.Health/List":  everybody,
 	"/grpc.health.v1.Health/Watch": everybody,
@@ -46,21 +37,21 @@ var audiences = map[string]audience{
 	"/readyz":                      everybody,
 
 	"/metrics":                            anyUser,
-	"/etcdserverpb.KV/Range":              anyUser,
+	etcdrpc.RangeMethod:                   anyUser,
 	"/etcdserverpb.KV/RangeStream":        anyUser,
 	"/etcdserverpb.KV/Put":                anyUser,
 	"/etcdserverpb.KV/DeleteRange":        anyUser,
-	"/etcdserverpb.KV/Txn":                anyUser,
-	watchMethod:                           anyUser,
+	etcdrpc.TxnMethod:                     anyUser,
+	etcdrpc.WatchMethod:                   anyUser,
 	history.Method:                        anyUser,
 	history.WritersMethod:                 anyUser, // ListWriters checks the keys
 	"/etcdserverpb.Lease/LeaseGrant":      anyUser,
-	revokeMethod:                          anyUser,
-	keepAliveMethod:                       anyUser,
+	etcdrpc.RevokeMethod:                  anyUser,
+	etcdrpc.KeepAliveMethod:               anyUser,
 	"/etcdserverpb.Lease/LeaseTimeToLive": anyUser,
 	"/etcdserverpb.Cluster/MemberList":    anyUser,
 	"/etcdserverpb.Maintenance/Status":    anyUser,
-	alarmMethod:                           anyUser, // etcd allows only listing
+	etcdrpc.AlarmMethod:                   anyUser, // etcd allows only listing
 	"/etcdserverpb.Auth/AuthStatus":       anyUser,
 	"/etcdserverpb.Auth/UserGet":          anyUser, // etcd allows only the user itself
 	"/etcdserverpb.Auth/RoleGet":          anyUser, // etcd allows only the user's roles
@@ -69,7 +60,7 @@ var audiences = map[string]audience{
 	"/v3electionpb.Election/Campaign":     anyUser,
 	"/v3electionpb.Election/Proclaim":     anyUser,
 	"/v3electionpb.Election/Leader":       anyUser,
-	"/v3electionpb.Election/Observe":      anyUser,
+	observeMethod:                         anyUser,
 	"/v3electionpb.Election/Resign":       anyUser,
 
 	"/debug":                               localRoot,
@@ -83,67 +74,40 @@ var audiences = map[string]audience{
 // the log of every member. Before 3.7, a transaction with a denied read would even make the members diverge, as in checkPastReads.
 func (f *Filter) checkPermissions(r *request) error {
 	switch {
-	case r.caller.isRoot:
+	case r.caller.IsRoot:
 		return nil
 	case audiences[r.method] < anyUser:
-		return f.confirmDenial(r.ctx, func() error { return f.requireRoot(r.caller.name) })
+		return f.Auth.ConfirmDenial(r.ctx, func() error { return f.Auth.RequireRoot(r.caller.Name) })
 	case r.proposal.bytes > 0, r.method == history.Method: // etcd does not see the latter.
-		return f.confirmDenial(r.ctx, func() error { return f.requireAccess(r.caller.name, listAccesses(r.message)...) })
+		return f.Auth.ConfirmDenial(r.ctx, func() error { return f.Auth.RequireAccess(r.caller.Name, listAccesses(r.message)...) })
 	default:
 		return nil
 	}
 }
 
-func (f *Filter) requireRoot(user string) error {
-	found, err := f.findAccount(user)
-	if err == nil && !found.isRoot {
-		return rpctypes.ErrGRPCPermissionDenied
-	}
-	return err
-}
-
-// access is a read or a write of a key, or of a range in etcd's notation.
-type access struct {
-	key, end []byte
-	isWrite  bool
-}
-
-// requireAccess asks etcd for the user's current permissions, regardless of the age of its token.
-func (f *Filter) requireAccess(user string, accesses ...access) (err error) {
-	defer f.recoverRead(nil, &err)
-	store, info := f.etcd.AuthStore(), &auth.AuthInfo{Username: user, Revision: math.MaxUint64}
-	for _, a := range accesses {
-		isPermitted := store.IsRangePermitted
-		if a.isWrite {
-			isPermitted = store.IsDeleteRangePermitted
-		}
-		if len(a.key) > 0 && isPermitted(info, a.key, a.end) != nil { // etcd has its own error for an empty key.
-			return rpctypes.ErrGRPCPermissionDenied
-		}
-	}
-	return nil
-}
-
 // listAccesses returns the keys that a request reads and writes, in all branches of a transaction.
-func listAccesses(message any) (accesses []access) {
+func listAccesses(message any) (accesses []authn.Access) {
+	read := func(keys etcdrpc.KeyRange) { accesses = append(accesses, authn.Access{KeyRange: keys}) }
 	write := func(key, end []byte, alsoReads bool) {
-		if accesses = append(accesses, access{key, end, true}); alsoReads {
-			accesses = append(accesses, access{key, end, false})
+		keys := etcdrpc.KeyRange{Key: key, End: end}
+		if accesses = append(accesses, authn.Access{KeyRange: keys, IsWrite: true}); alsoReads {
+			read(keys)
 		}
 	}
-	walk(message, func(part any) {
+
+	etcdrpc.Walk(message, func(part any) {
 		switch p := part.(type) {
 		case *pb.Compare:
-			accesses = append(accesses, access{key: p.Key, end: p.RangeEnd})
+			read(etcdrpc.KeyRange{Key: p.Key, End: p.RangeEnd})
 		case *pb.RangeRequest:
-			accesses = append(accesses, access{key: p.Key, end: p.RangeEnd})
+			read(etcdrpc.KeyRange{Key: p.Key, End: p.RangeEnd})
 		case *pb.PutRequest:
 			write(p.Key, nil, p.PrevKv)
 		case *pb.DeleteRangeRequest:
 			write(p.Key, p.RangeEnd, p.PrevKv)
 		case *v3lockpb.LockRequest:
 			write(fmt.Appendf(nil, "%s/%x", p.Name, p.Lease), nil, true)
-			accesses = append(accesses, readCandidates(p.Name))
+			read(candidatesOf(p.Name))
 		case *v3lockpb.UnlockRequest:
 			write(p.Key, nil, false)
 		case *v3electionpb.CampaignRequest:
@@ -157,9 +121,9 @@ func listAccesses(message any) (accesses []access) {
 	return accesses
 }
 
-// readCandidates returns the read of all keys of a lock or an election.
-func readCandidates(name []byte) access {
-	return access{key: fmt.Appendf(nil, "%s/", name), end: fmt.Appendf(nil, "%s%c", name, '/'+1)}
+// candidatesOf returns all keys of a lock or an election.
+func candidatesOf(name []byte) etcdrpc.KeyRange {
+	return etcdrpc.KeyRange{Key: fmt.Appendf(nil, "%s/", name), End: fmt.Appendf(nil, "%s%c", name, '/'+1)}
 }
 
 // assignLeaseID chooses the ID of a new lease unless the client has. etcd's IDs are consecutive, and any user who knows the

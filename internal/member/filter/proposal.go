@@ -7,8 +7,9 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 	"google.golang.org/grpc/health/grpc_health_v1"
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
 )
 
 const (
@@ -39,11 +40,11 @@ func describeProposal(message any) proposal {
 		if !hasOperation(m, isProposed) {
 			return proposal{}
 		}
-		return proposal{bytes: encodedSize(m), storesKey: hasOperation(m, isPut)}
+		return proposal{bytes: etcdrpc.EncodedSize(m), storesKey: hasOperation(m, isPut)}
 	case *pb.PutRequest, *v3electionpb.ProclaimRequest, *v3electionpb.CampaignRequest, *v3lockpb.LockRequest:
-		return proposal{bytes: encodedSize(m), storesKey: true}
+		return proposal{bytes: etcdrpc.EncodedSize(m), storesKey: true}
 	default:
-		return proposal{bytes: encodedSize(m)}
+		return proposal{bytes: etcdrpc.EncodedSize(m)}
 	}
 }
 
@@ -56,47 +57,4 @@ func isProposed(op *pb.RequestOp) bool { return op.GetRequestRange() == nil }
 
 func isPut(op *pb.RequestOp) bool {
 	return op.GetRequestPut() != nil || hasOperation(op.GetRequestTxn(), isPut)
-}
-
-func encodedSize(message any) int64 {
-	switch m := message.(type) {
-	case proto.Message:
-		return int64(proto.Size(m))
-	case interface{ Size() int }: // before etcd 3.7
-		return int64(m.Size())
-	default:
-		return 0
-	}
-}
-
-// walk visits a message. For a transaction, it also visits the comparisons and operations of all levels and branches.
-func walk(message any, visit func(part any)) {
-	visit(message)
-	if txn, ok := message.(*pb.TxnRequest); ok {
-		for _, comparison := range txn.GetCompare() {
-			visit(comparison)
-		}
-		walkOperations(txn.GetSuccess(), visit)
-		walkOperations(txn.GetFailure(), visit)
-	}
-}
-
-func walkOperations(operations []*pb.RequestOp, visit func(part any)) {
-	for _, op := range operations {
-		switch r := op.GetRequest().(type) {
-		case *pb.RequestOp_RequestRange:
-			visit(r.RequestRange)
-		case *pb.RequestOp_RequestPut:
-			visit(r.RequestPut)
-		case *pb.RequestOp_RequestDeleteRange:
-			visit(r.RequestDeleteRange)
-		case *pb.RequestOp_RequestTxn:
-			walk(r.RequestTxn, visit)
-		}
-	}
-}
-
-// branchesOf returns the two alternatives of a transaction.
-func branchesOf(txn *pb.TxnRequest) [2][]*pb.RequestOp {
-	return [2][]*pb.RequestOp{txn.GetSuccess(), txn.GetFailure()}
 }

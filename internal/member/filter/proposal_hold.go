@@ -2,7 +2,6 @@ package filter
 
 import (
 	"context"
-	"encoding/hex"
 	"math"
 	"strings"
 	"time"
@@ -11,6 +10,8 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 	"google.golang.org/grpc/status"
+
+	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
 )
 
 // maxHold ends a hold if no new leader appears. It covers the half second for which the leader waits for the other members, and
@@ -61,12 +62,6 @@ func isHeld(r *request) bool {
 	case *v3lockpb.LockRequest, *v3lockpb.UnlockRequest, *v3electionpb.CampaignRequest, *v3electionpb.ProclaimRequest, *v3electionpb.ResignRequest:
 		return false // Their steps are held. A waiter for a lock would count as in flight for as long as it waits.
 	default:
-		return r.proposal.bytes > 0 || r.method == alarmMethod || strings.HasPrefix(r.method, "/etcdserverpb.Auth/")
+		return r.proposal.bytes > 0 || r.method == etcdrpc.AlarmMethod || strings.HasPrefix(r.method, "/etcdserverpb.Auth/")
 	}
-}
-
-// SignPeerRequest returns an HMAC of a request that only the members of this cluster can compute. Its key is derived from
-// that of the tokens, so that a signature is never a valid token.
-func (f *Filter) SignPeerRequest(request string) string {
-	return hex.EncodeToString(signatureOf([]byte(request), signatureOf([]byte("peer request"), *f.tokenKey.Load())))
 }

@@ -15,6 +15,10 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/filter/authn"
+	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
+	"github.com/quorate/quorate/internal/member/filter/membudget"
+	"github.com/quorate/quorate/internal/member/filter/oldwatch"
 )
 
 // errRevoked makes a client open its stream again, with its current credentials. etcd then rejects the watches that are
@@ -30,6 +34,12 @@ func (f *Filter) ServeStream(srv any, inner grpc.ServerStream, info *grpc.Stream
 	defer f.recoverIfStopping(&err)
 	ctx, cancel := context.WithCancelCause(inner.Context())
 	defer cancel(nil)
+	if info.FullMethod == observeMethod {
+		ctx = context.WithValue(ctx, endObserverKey{}, sync.OnceFunc(func() {
+			f.etcd.Logger().Warn("ended the stream of an observer that does not read the updates of its election")
+			cancel(errObserverBehind)
+		}))
+	}
 	if body, ok := ctx.Value(pacedBodyKey{}).(*pacedBody); ok {
 		inner = pacedStream{inner, body}
 	}
@@ -39,7 +49,10 @@ func (f *Filter) ServeStream(srv any, inner grpc.ServerStream, info *grpc.Stream
 		opening.load.requests.Inc()
 		return f.refuseStream(inner, opening, err)
 	}
-	s := &stream{ServerStream: inner, filter: f, opening: opening, call: callOf(ctx), cancel: cancel, caller: opening.caller, reads: map[int64]openRead{}}
+	s := &stream{
+		ServerStream: inner, filter: f, opening: opening, call: membudget.CallOf(ctx), cancel: cancel, caller: opening.caller,
+		reads: map[int64]openRead{},
+	}
 	f.streams.Store(s, nil)
 	defer s.close()
 	s.verify() // Sweep may have run before the stream was stored.
@@ -47,8 +60,8 @@ func (f *Filter) ServeStream(srv any, inner grpc.ServerStream, info *grpc.Stream
 	for errors.Is(err, rpctypes.ErrGRPCAuthOldRevision) && s.renewal.retry() { // See maxAttempts.
 		err = next(srv, s)
 	}
-	if errors.Is(context.Cause(ctx), errRevoked) {
-		return errRevoked
+	if cause := context.Cause(ctx); errors.Is(cause, errRevoked) || errors.Is(cause, errObserverBehind) {
+		return cause
 	}
 	return err
 }
@@ -67,7 +80,7 @@ func (r *renewal) retry() bool {
 
 // openRead is a watch, or what another stream delivers.
 type openRead struct {
-	access
+	keys      etcdrpc.KeyRange
 	cost      int64 // in the caller's share of the memory
 	isRefused bool  // because that share is full
 }
@@ -77,25 +90,30 @@ type stream struct {
 	grpc.ServerStream
 	filter  *Filter
 	opening *request
-	call    *call
+	call    *membudget.Call
 	cancel  context.CancelCauseFunc
 
 	mu      sync.Mutex
-	caller  caller             // its state permits reads
+	caller  authn.Caller       // its state permits reads
 	pending []openRead         // etcd answers each request to create a watch, in order
 	reads   map[int64]openRead // by watch ID; other streams have at most one
 
-	backlog backlog
+	backlog oldwatch.Backlog
 	renewal renewal
+
+	// firstChunk is the memory for which a RangeStream has waited, until its first message.
+	firstChunk     *membudget.Reservation
+	lastChunkBytes int64
 }
 
 func (s *stream) Context() context.Context { return s.opening.ctx }
 
 func (s *stream) close() {
 	s.filter.streams.Delete(s)
+	s.firstChunk.Release()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.opening.method == watchMethod {
+	if s.opening.method == etcdrpc.WatchMethod {
 		s.opening.load.watches.Sub(float64(len(s.reads)))
 	}
 }
@@ -111,13 +129,14 @@ func (s *stream) RecvMsg(message any) error {
 		return err
 	}
 	r := &request{ctx: s.Context(), method: s.opening.method, message: message, undecoded: takeUndecoded(message), caller: s.verify(), load: s.opening.load}
-	if s.call.isLimited() {
-		s.call.consume(messagePrefixBytes + int64(len(r.undecoded)) + encodedSize(message))
+	if s.call.IsLimited() {
+		s.call.Consume(messagePrefixBytes + int64(len(r.undecoded)) + etcdrpc.EncodedSize(message))
 	}
 	if err := r.ctx.Err(); err != nil {
 		return err
 	}
 	if err := s.filter.admit(r); err != nil {
+		r.reservation.Release()
 		return err
 	}
 	s.mu.Lock()
@@ -130,9 +149,9 @@ func (s *stream) RecvMsg(message any) error {
 	case *pb.LeaseKeepAliveRequest:
 		s.renewal = renewal{lease: m.ID, attempts: 1}
 	case *pb.RangeRequest:
-		s.reads[0] = openRead{access: access{key: m.Key, end: m.RangeEnd}}
+		s.reads[0], s.firstChunk = openRead{keys: etcdrpc.KeyRange{Key: m.Key, End: m.RangeEnd}}, r.reservation
 	case *v3electionpb.LeaderRequest:
-		s.reads[0] = openRead{access: readCandidates(m.Name)}
+		s.reads[0] = openRead{keys: candidatesOf(m.Name)}
 	}
 	return nil
 }
@@ -144,14 +163,14 @@ func (s *stream) chargeWatch(request *pb.WatchRequest) openRead {
 	if len(create.Key) == 0 {
 		create.Key = []byte{0} // as in etcd
 	}
-	read := openRead{access: access{key: create.Key, end: create.RangeEnd}}
-	if !s.call.isLimited() {
+	read := openRead{keys: etcdrpc.KeyRange{Key: create.Key, End: create.RangeEnd}}
+	if !s.call.IsLimited() {
 		return read
 	}
-	if read.cost = watchCost + 2*encodedSize(request); s.call.hold(read.cost) { // etcd copies the key.
+	if read.cost = membudget.WatchCost + 2*etcdrpc.EncodedSize(request); s.call.Hold(read.cost) { // etcd copies the key.
 		return read
 	}
-	s.call.share.load.countRefusal(memoryCheck)
+	s.call.CountRefusal()
 	request.RequestUnion = &pb.WatchRequest_CreateRequest{CreateRequest: &pb.WatchCreateRequest{Key: []byte{1}, RangeEnd: []byte{1}}}
 	return openRead{isRefused: true}
 }
@@ -168,19 +187,15 @@ func (s *stream) SendMsg(message any) error {
 	if isWatch {
 		return s.sendAndCharge(response)
 	}
+	if chunk, ok := message.(interface{ GetRangeResponse() *pb.RangeResponse }); ok { // Only etcd 3.7 has the type.
+		s.holdChunk(chunk.GetRangeResponse())
+	}
 	return s.send(message)
 }
 
-// send waits for room before gRPC encodes a large message. Until then, all watches share one copy of an event.
 func (s *stream) send(message any) error {
-	if s.call.isLimited() {
-		size := encodedSize(message)
-		for size >= largeResponseBytes && !s.call.hasRoomForResponse() {
-			if err := sleep(s.Context(), 10*responsePoll); err != nil {
-				return err
-			}
-		}
-		s.call.queue(size)
+	if err := s.call.ChargeMessage(s.Context(), message); err != nil {
+		return err
 	}
 	return s.ServerStream.SendMsg(message)
 }
@@ -194,21 +209,21 @@ func (s *stream) trackWatch(response *pb.WatchResponse) bool {
 	case response.Created && len(s.pending) > 0:
 		read := s.pending[0]
 		if s.pending = slices.Delete(s.pending, 0, 1); read.isRefused {
-			response.CancelReason = errCallerMemory.Error()
+			response.CancelReason = membudget.ErrShareFull.Error()
 		}
 		if response.Canceled { // A rejected request may have the ID of an open watch.
-			s.call.release(read.cost)
+			s.call.Release(read.cost)
 			return true
 		}
 		read.cost += open.cost
 		if s.reads[response.WatchId] = read; !isOpen {
 			s.opening.load.watches.Inc()
 		}
-		return s.caller.refusal == nil && s.filter.requireAccess(s.caller.name, read.access) == nil
+		return s.caller.Refusal == nil && s.filter.Auth.RequireRead(s.caller.Name, read.keys) == nil
 	case response.Canceled && response.CompactRevision == 0 && isOpen:
 		// Only the answer to a cancellation is in order with those to creations. A compaction may concern an earlier watch
 		// with the same ID, and etcd keeps a compacted watch until its client cancels it.
-		s.call.release(open.cost)
+		s.call.Release(open.cost)
 		delete(s.reads, response.WatchId)
 		s.opening.load.watches.Dec()
 	}
@@ -218,39 +233,39 @@ func (s *stream) trackWatch(response *pb.WatchResponse) bool {
 // reverify is verify without its shortcut. While etcd applies a snapshot, the version can be newer than the permissions.
 func (s *stream) reverify() {
 	s.mu.Lock()
-	s.caller.state = authState{}
+	s.caller.State = authn.State{}
 	s.mu.Unlock()
 	s.verify()
 }
 
 // verify ends the stream if the users have changed so that it is no longer permitted. It returns the current caller.
-func (s *stream) verify() caller {
+func (s *stream) verify() authn.Caller {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	state := s.filter.authState()
+	state := s.filter.Auth.State()
 	switch {
-	case state == s.caller.state:
+	case state == s.caller.State:
 	case !state.Enabled:
-		s.caller.limits = etcd.UserLimits{}
+		s.caller.Limits = etcd.UserLimits{}
 	case audiences[s.opening.method] == everybody: // These streams deliver no data.
 	case !s.refreshCaller():
 		s.cancel(errRevoked)
 	}
-	s.caller.state = state
+	s.caller.State = state
 	return s.caller
 }
 
 // refreshCaller returns false if the user was deleted, has lost a permission that the stream needs, or its token is no longer valid.
 func (s *stream) refreshCaller() bool {
-	current := s.filter.findCaller(s.caller.identity)
-	if current.refusal != nil || current.name != s.caller.name {
+	current := s.filter.Auth.FindCaller(s.caller.Identity)
+	if current.Refusal != nil || current.Name != s.caller.Name {
 		return false
 	}
-	if s.caller = current; current.isRoot {
+	if s.caller = current; current.IsRoot {
 		return true
 	}
 	for _, read := range s.reads {
-		if s.filter.requireAccess(current.name, read.access) != nil {
+		if s.filter.Auth.RequireRead(current.Name, read.keys) != nil {
 			return false
 		}
 	}
@@ -263,8 +278,8 @@ const firstWatchTimeout = 5 * time.Second
 // refuseStream returns the status that ends a stream whose opening is refused. For a stranger, it first rejects one watch
 // as etcd does, because clients look there for the reason to log in again.
 func (f *Filter) refuseStream(inner grpc.ServerStream, opening *request, refusal error) error {
-	hasNoUser := errors.Is(refusal, opening.caller.refusal) && status.Code(refusal) != codes.Unavailable && !errors.Is(refusal, errAuthOff)
-	if opening.method != watchMethod || !hasNoUser {
+	hasNoUser := errors.Is(refusal, opening.caller.Refusal) && status.Code(refusal) != codes.Unavailable && !errors.Is(refusal, authn.ErrAuthOff)
+	if opening.method != etcdrpc.WatchMethod || !hasNoUser {
 		return refusal
 	}
 	requested := make(chan bool, 1)

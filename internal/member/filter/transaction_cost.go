@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
 )
 
 const (
@@ -25,18 +26,10 @@ var errRepeatedReads = status.Errorf(codes.InvalidArgument, "etcdserver: a trans
 
 // limitedTransaction returns the transaction of a user other than root, or nil.
 func (r *request) limitedTransaction() *pb.TxnRequest {
-	if txn, ok := r.message.(*pb.TxnRequest); ok && !r.caller.isRoot {
+	if txn, ok := r.message.(*pb.TxnRequest); ok && !r.caller.IsRoot {
 		return txn
 	}
 	return nil
-}
-
-// walkBranch visits the comparisons of a transaction, and all levels of one of its branches.
-func walkBranch(txn *pb.TxnRequest, branch []*pb.RequestOp, visit func(part any)) {
-	for _, comparison := range txn.GetCompare() {
-		visit(comparison)
-	}
-	walkOperations(branch, visit)
 }
 
 // checkOperationCount limits the operations of all levels together. etcd applies max-txn-ops to each path through the
@@ -49,9 +42,9 @@ func (f *Filter) checkOperationCount(r *request) error {
 	if txn == nil {
 		return nil
 	}
-	for _, branch := range branchesOf(txn) {
+	for _, branch := range etcdrpc.BranchesOf(txn) {
 		var comparisons, operations uint
-		walkBranch(txn, branch, func(part any) {
+		etcdrpc.WalkBranch(txn, branch, func(part any) {
 			if _, ok := part.(*pb.Compare); ok {
 				comparisons++
 			} else {
@@ -72,9 +65,9 @@ func (f *Filter) checkRepeatedReads(r *request) error {
 	if txn == nil {
 		return nil
 	}
-	for _, branch := range branchesOf(txn) {
+	for _, branch := range etcdrpc.BranchesOf(txn) {
 		var reads []keyRange
-		walkBranch(txn, branch, func(part any) {
+		etcdrpc.WalkBranch(txn, branch, func(part any) {
 			_, isComparison := part.(*pb.Compare)
 			if read, ok := part.(keyRange); ok && (!isComparison || len(read.GetRangeEnd()) > 0) {
 				reads = append(reads, read)
@@ -91,7 +84,7 @@ func (f *Filter) checkRepeatedReads(r *request) error {
 func (f *Filter) countRewrittenValues(r *request) error {
 	var rewritten int64
 	isTooLarge := func() bool { return r.limitedTransaction() != nil && rewritten > int64(f.etcd.Cfg.MaxRequestBytes) }
-	walk(r.message, func(part any) {
+	etcdrpc.Walk(r.message, func(part any) {
 		if put, ok := part.(*pb.PutRequest); ok && put.IgnoreValue && !isTooLarge() {
 			rewritten += etcdline.ValueSize(r.ctx, f.etcd, put.Key)
 		}

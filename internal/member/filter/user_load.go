@@ -7,6 +7,13 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"golang.org/x/sync/semaphore"
+
+	"github.com/quorate/quorate/internal/member/filter/authn"
+	"github.com/quorate/quorate/internal/member/filter/membudget"
+	"github.com/quorate/quorate/internal/member/filter/oldwatch"
+	"github.com/quorate/quorate/internal/member/filter/pace"
+	"github.com/quorate/quorate/internal/member/filter/timeshare"
 )
 
 const (
@@ -23,10 +30,23 @@ type userLoad struct {
 	label                  string
 	requests, writtenBytes prometheus.Counter
 	watches                prometheus.Gauge
-	requestRate, writeRate bucket
-	memory                 memoryUse
-	share                  *share
-	history                *historyLoad
+	requestRate, writeRate pace.Bucket
+	memory                 membudget.Use
+	share                  *timeshare.Share
+	oldWatches             *oldwatch.Account
+	// listing admits one request of the user to the member's queue for the history, so that the users take turns.
+	listing *semaphore.Weighted
+}
+
+func newUserLoad(label string) *userLoad {
+	blockingSeconds := blockingSecondsTotal.WithLabelValues(label)
+	l := &userLoad{
+		label: label, requests: requestsTotal.WithLabelValues(label), writtenBytes: writtenBytesTotal.WithLabelValues(label),
+		watches: openWatches.WithLabelValues(label),
+		share:   timeshare.NewShare(blockingSeconds), oldWatches: oldwatch.NewAccount(blockingSeconds), listing: semaphore.NewWeighted(1),
+	}
+	l.memory.OnRefusal = func() { l.countRefusal(memoryCheck) }
+	return l
 }
 
 func (l *userLoad) countRefusal(check string) { refusalsTotal.WithLabelValues(l.label, check).Inc() }
@@ -37,9 +57,9 @@ type loadTable struct {
 	byName map[string]*userLoad
 }
 
-func (t *loadTable) find(c *caller) *userLoad {
-	name := c.name
-	if name == "" || c.refusal != nil {
+func (t *loadTable) find(c *authn.Caller) *userLoad {
+	name := c.Name
+	if name == "" || c.Refusal != nil {
 		name = anonymousLabel
 	}
 	t.mu.RLock()
@@ -52,7 +72,7 @@ func (t *loadTable) find(c *caller) *userLoad {
 	defer t.mu.Unlock()
 	label := name
 	if name != anonymousLabel && (len(t.byName) >= maxUserLabels || len(name) > maxLabelBytes || !utf8.ValidString(name)) {
-		if label = otherLabel; !c.authenticated { // A user still needs its own rate limiters.
+		if label = otherLabel; !c.Authenticated { // A user still needs its own rate limiters.
 			name = otherLabel
 		}
 	}
@@ -60,20 +80,17 @@ func (t *loadTable) find(c *caller) *userLoad {
 		t.byName = map[string]*userLoad{}
 	}
 	if t.byName[name] == nil {
-		t.byName[name] = &userLoad{
-			label: label, requests: requestsTotal.WithLabelValues(label), writtenBytes: writtenBytesTotal.WithLabelValues(label),
-			watches: openWatches.WithLabelValues(label), share: newShare(label), history: newHistoryLoad(label),
-		}
+		t.byName[name] = newUserLoad(label)
 	}
 	return t.byName[name]
 }
 
 // retain drops the names that are not users, with their metrics.
-func (t *loadTable) retain(users *accounts) {
+func (t *loadTable) retain(isUser func(name string) bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for name, load := range t.byName {
-		if _, exists := users.byName[name]; exists || name == anonymousLabel {
+		if isUser(name) || name == anonymousLabel {
 			continue
 		}
 		if delete(t.byName, name); load.label == otherLabel {

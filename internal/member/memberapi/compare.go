@@ -27,6 +27,16 @@ type ComparisonStatus struct {
 	Seconds int64 `json:"seconds"`
 }
 
+// Withheld is the reason for which a member that votes serves no client.
+type Withheld string
+
+const (
+	// WithheldAfterCrash means that the member compares its keys with those of its peers, for at most 30 seconds.
+	WithheldAfterCrash Withheld = "AfterCrash"
+	// WithheldOutvoted means that a majority with which the member had agreed has other keys now.
+	WithheldOutvoted Withheld = "Outvoted"
+)
+
 // KeysHash is etcd's hash of all keys up to a revision. Every compaction also computes one. Members with the same keys
 // have the same Hash for the same Revision and CompactRevision.
 type KeysHash struct {

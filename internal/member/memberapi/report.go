@@ -133,6 +133,8 @@ type Report struct {
 	AgentVersion string `json:"agentVersion,omitempty"`
 	// VolumeFormat is the format in which this agent writes its volume.
 	VolumeFormat int32 `json:"volumeFormat,omitempty"`
+	// StartMemoryLimit is the container's memory limit in bytes when the agent started, or 0 if it had none.
+	StartMemoryLimit int64 `json:"startMemoryLimit,omitempty"`
 	// Etcd is the status of the embedded server, or nil if etcd is not running.
 	Etcd *Etcd `json:"etcd,omitempty"`
 	// Upgrade is the preparation for another release line, or nil if none was requested since the agent started.
@@ -205,11 +207,15 @@ type Etcd struct {
 	Compacted int64 `json:"compacted"`
 	// Usage is nil while the database is small compared with its quota and the memory limit.
 	Usage *Usage `json:"usage,omitempty"`
-	// Hashes lists the hashes of the latest compactions, followed by the hashes that the operator requested. Each
-	// group is ordered oldest first.
+	// Hashes lists the hashes of the latest compactions, followed by those that the operator or a member requested.
+	// Each group is ordered oldest first.
 	Hashes []KeysHash `json:"hashes,omitempty"`
 	// Comparing is the state of the key hashing. Nil means unknown.
 	Comparing *ComparisonStatus `json:"comparing,omitempty"`
+	// Withheld is empty unless a comparison keeps the member from serving clients. Ready is then false.
+	Withheld Withheld `json:"withheld,omitempty"`
+	// Differences has "users", "roles" or "leases" if those differed from a majority's after the last comparison.
+	Differences []string `json:"differences,omitempty"`
 	// Defragmenting is true while the database is being copied. The member serves no client during that time, and the
 	// database fields hold their last known values.
 	Defragmenting bool `json:"defragmenting,omitempty"`

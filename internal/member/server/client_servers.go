@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/history"
 	"github.com/quorate/quorate/internal/member/clientconn"
 	"github.com/quorate/quorate/internal/member/filter"
+	"github.com/quorate/quorate/internal/member/filter/membudget"
 )
 
 // clientServers serves the clients that have connected since the last drain. HTTP requests are forwarded to a separate
@@ -55,7 +56,7 @@ func (s *Server) newClientServers() (*clientServers, error) {
 	var err error
 	c.gateway, err = grpc.NewClient("passthrough:///etcd", grpc.WithTransportCredentials(insecure.NewCredentials()),
 		grpc.WithContextDialer(c.backendListener.dial), grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(math.MaxInt32)),
-		grpc.WithStaticStreamWindowSize(filter.StreamWindow), grpc.WithStaticConnWindowSize(filter.ConnWindow))
+		grpc.WithStaticStreamWindowSize(membudget.StreamWindow), grpc.WithStaticConnWindowSize(membudget.ConnWindow))
 	if err != nil {
 		cancel()
 		return nil, fmt.Errorf("connect HTTP to gRPC: %w", err)
@@ -71,7 +72,7 @@ func (s *Server) newClientServers() (*clientServers, error) {
 		ConnContext: clientconn.NewContext,
 		HTTP2: &http.HTTP2Config{
 			MaxConcurrentStreams: int(min(s.Server.Cfg.MaxConcurrentStreams, math.MaxInt32)), MaxReadFrameSize: 16 << 10,
-			MaxReceiveBufferPerStream: filter.StreamWindow,
+			MaxReceiveBufferPerStream: membudget.StreamWindow,
 		},
 	}
 	c.noCert, c.noCertListener = s.newNoCertServer(c.http), newChanListener()
@@ -90,7 +91,7 @@ func (s *Server) newNoCertServer(base *http.Server) *http.Server {
 		ReadHeaderTimeout: base.ReadHeaderTimeout, ErrorLog: base.ErrorLog, MaxHeaderBytes: bounds.MaxHeaderBytes, DisableGeneralOptionsHandler: true,
 		HTTP2: &http.HTTP2Config{
 			MaxConcurrentStreams: base.HTTP2.MaxConcurrentStreams, MaxReadFrameSize: base.HTTP2.MaxReadFrameSize,
-			MaxReceiveBufferPerStream: filter.StreamWindow, MaxReceiveBufferPerConnection: 256 << 10,
+			MaxReceiveBufferPerStream: membudget.StreamWindow, MaxReceiveBufferPerConnection: 256 << 10,
 			SendPingTimeout: s.Config().GRPCKeepAliveInterval, PingTimeout: s.Config().GRPCKeepAliveTimeout,
 		},
 	}

@@ -50,6 +50,8 @@ type Config struct {
 	CheckInterval time.Duration
 	// CallerMemory overrides the bytes that one user may hold. Only tests set it.
 	CallerMemory int64
+	// ReadMemory overrides the bytes that all responses may take. Only tests set it.
+	ReadMemory int64
 
 	Listen Listen
 

@@ -144,7 +144,7 @@ func (s *Server) readFacts() databaseFacts {
 			}
 		}()
 		facts := databaseFacts{backend: db, revision: kv.Rev(), compacted: kv.FirstRev(), hashes: s.compactionHashes()}
-		facts.position, facts.auth = s.readPosition(), s.filter.AuthVersion()
+		facts.position, facts.auth = s.readPosition(), s.filter.Auth.AuthVersion()
 		if s.Self() != nil { // until the member is listed, etcd may replace the database without locking
 			facts.storage = etcdline.StorageVersion(s.Server) // For the empty database of a waiting learner, each call logs a warning.
 			facts.size, facts.inUse = db.Size(), db.SizeInUse()

@@ -82,6 +82,9 @@ func (d *Defragmenter) run(s *Server, log *zap.Logger) {
 		// Unlike the backend's Defrag, the server's method is safe against a concurrent snapshot from the leader.
 		err = s.Server.Defragment()
 	}
+	if err == nil {
+		s.NoteDefragmentation()
+	}
 	elapsed := time.Since(startTime)
 	db = s.Server.Backend()
 	log.Info("defragmented", zap.Duration("took", elapsed), zap.Int64("bytes", db.Size()), zap.Int64("before", sizeBefore), zap.Error(err))

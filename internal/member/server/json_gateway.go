@@ -17,6 +17,7 @@ import (
 
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/filter"
+	"github.com/quorate/quorate/internal/member/filter/authn"
 )
 
 // newHTTPHandler serves the HTTP endpoints of etcd's client URL: the JSON API, /version, /health and /metrics. It also
@@ -71,7 +72,7 @@ func (h tokenlessHealth) AuthStore() auth.AuthStore { return tokenlessAuth{h.Etc
 
 type tokenlessAuth struct{ auth.AuthStore }
 
-func (tokenlessAuth) WithRoot(ctx context.Context) context.Context { return filter.AsRoot(ctx) }
+func (tokenlessAuth) WithRoot(ctx context.Context) context.Context { return authn.AsRoot(ctx) }
 
 // enforceHostWhitelist applies etcd's host-whitelist. Without TLS, a web page could otherwise reach etcd through DNS
 // rebinding.

@@ -49,15 +49,11 @@ func (s *Server) transferLeadership(ctx context.Context, prepare func(context.Co
 }
 
 // prepareMoveLeader runs before etcd serves an authorized MoveLeader request. It does nothing if no transfer will follow.
-func (s *Server) prepareMoveLeader(ctx context.Context, target etcd.MemberID) error {
-	if _, isVoter := s.Members().Voters().ByID(target); !isVoter || target == s.ID() || etcd.MemberID(s.Server.Leader()) != s.ID() {
-		return nil
+func (s *Server) prepareMoveLeader(ctx context.Context, target etcd.MemberID) {
+	_, isVoter := s.Members().Voters().ByID(target)
+	if isVoter && target != s.ID() && etcd.MemberID(s.Server.Leader()) == s.ID() {
+		s.holdAllProposals(ctx, s.readProgress(ctx))
 	}
-	if err := s.awaitConnectedVoters(ctx); err != nil {
-		return err
-	}
-	s.holdAllProposals(ctx, s.readProgress(ctx))
-	return nil
 }
 
 // raftProgress is the leader's view of each member, by ID.

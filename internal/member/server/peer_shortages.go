@@ -105,20 +105,26 @@ func (s *Server) askShortage(ctx context.Context, m etcd.Member) (status int) {
 	return cmp.Or(s.askPeer(ctx, m, http.MethodHead, ShortagePath), noShortage)
 }
 
-// askPeer sends a request to the probe port of another member. It returns the HTTP status, or 0 if there is no response.
-func (s *Server) askPeer(ctx context.Context, m etcd.Member, method, path string) (status int) {
+// ProbeAddress returns HOST:PORT of another member's probe port.
+func (s *Server) ProbeAddress(m etcd.Member) (address string, isKnown bool) {
 	if len(m.PeerURLs) == 0 || s.Server.IsIDRemoved(uint64(m.ID)) {
-		return 0
+		return "", false
 	}
 	peer, err := url.Parse(m.PeerURLs[0])
 	if err != nil {
-		return 0
+		return "", false
 	}
-	address := net.JoinHostPort(peer.Hostname(), strconv.Itoa(s.config.Listen.Probe))
+	return net.JoinHostPort(peer.Hostname(), strconv.Itoa(s.config.Listen.Probe)), true
+}
+
+// askPeer sends a request to the probe port of another member. It returns the HTTP status, or 0 if there is no response.
+func (s *Server) askPeer(ctx context.Context, m etcd.Member, method, path string) (status int) {
+	address, isKnown := s.ProbeAddress(m)
 	request, err := http.NewRequestWithContext(ctx, method, "http://"+address+path, nil)
-	if err != nil {
+	if !isKnown || err != nil {
 		return 0
 	}
+
 	response, err := s.peers.transport.RoundTrip(request) // uses no proxy, and follows no redirect
 	if err != nil {
 		return 0

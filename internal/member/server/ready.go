@@ -4,6 +4,8 @@ import (
 	"fmt"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
+
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // NotReadyMessage explains why this server should get no clients. It returns "" if the server is ready.
@@ -24,6 +26,10 @@ func (s *Server) NotReadyMessage() string {
 		return "this member is behind its cluster and applies no entries"
 	case s.AwaitsCheck():
 		return "the operator has not checked yet that the cluster has its newest data"
+	case s.CrossCheck.Withheld() == memberapi.WithheldOutvoted:
+		return "its keys differ from those of a majority"
+	case s.CrossCheck.Withheld() == memberapi.WithheldAfterCrash:
+		return "it compares its keys with the other members after a crash"
 	case s.isGateClosed():
 		return "the users of this member are not reconciled yet"
 	}

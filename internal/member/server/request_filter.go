@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"strconv"
 
@@ -8,9 +9,11 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 
+	"github.com/quorate/quorate/internal/lib/cgroup"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/records"
 	"github.com/quorate/quorate/internal/member/clientconn"
+	"github.com/quorate/quorate/internal/member/filter/membudget"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -24,9 +27,7 @@ func (s *Server) interceptRequest(ctx context.Context, request any, info *grpc.U
 		return s.filter.ServeUnary(ctx, info.FullMethod, r, func(ctx context.Context, _ any) (any, error) { return s.Scanner.ServeHashKV(ctx, r, next) })
 	case *etcdserverpb.MoveLeaderRequest:
 		return s.filter.ServeUnary(ctx, info.FullMethod, r, func(ctx context.Context, _ any) (any, error) {
-			if err := s.prepareMoveLeader(ctx, etcd.MemberID(r.TargetID)); err != nil {
-				return nil, err
-			}
+			s.prepareMoveLeader(ctx, etcd.MemberID(r.TargetID))
 			return next(ctx, r)
 		})
 	}
@@ -71,6 +72,9 @@ func (s *Server) FindFullLog() (etcd.MemberName, bool) {
 	return s.peers.find(leaderLogFull)
 }
 
+// NoteDefragmentation implements filter.Member.
+func (s *Server) NoteDefragmentation() { s.Scanner.NoteDefragmentation() }
+
 // VisitRecords implements filter.Member.
 func (s *Server) VisitRecords(first, last int64, visit func(records.Record) bool) error {
 	return s.Scanner.VisitRecords(first, last, visit)
@@ -78,3 +82,8 @@ func (s *Server) VisitRecords(first, last int64, visit func(records.Record) bool
 
 // RecordLargeWrite implements filter.Member.
 func (s *Server) RecordLargeWrite(bytes int64) { s.peers.unpolledBytes.Add(bytes) }
+
+// readMemory follows the memory limit, which an in-place resize changes.
+func (s *Server) readMemory() int64 {
+	return cmp.Or(s.config.ReadMemory, membudget.ReadMemory(cgroup.MemoryLimit()))
+}

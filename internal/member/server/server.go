@@ -14,9 +14,11 @@ import (
 	"github.com/quorate/quorate/internal/lib/cgroup"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/clientconn"
+	"github.com/quorate/quorate/internal/member/crosscheck"
 	"github.com/quorate/quorate/internal/member/dbscan"
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/filter"
+	"github.com/quorate/quorate/internal/member/filter/membudget"
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
@@ -27,6 +29,7 @@ type Server struct {
 	Stopped         chan struct{} // closed when Stop is called
 	Clients         *clientPort
 	Scanner         *dbscan.Scanner
+	CrossCheck      *crosscheck.Checker
 	databaseAtStart volume.Database // the database before etcd started; see membersAtStart
 
 	startTime time.Time
@@ -42,8 +45,6 @@ type Server struct {
 	fence      fenceState
 
 	writeStop writeStop
-
-	transferPostponedAt atomic.Pointer[time.Time] // see awaitConnectedVoters
 
 	disk        stallDetector
 	progress    progressTracker
@@ -94,15 +95,18 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 	s.startTime, s.conns = time.Now(), clientconn.NewTable(s.admitWithoutCertificate, cgroup.MemoryLimit())
 	s.filter = filter.New(s.Server, filter.Config{
 		Member: s, TokenKey: tokenKey, TokenTTL: config.tokenTTL(), OwnFence: config.Fence,
-		CallerMemory: cmp.Or(config.CallerMemory, filter.CallerMemory(cgroup.MemoryLimit())),
+		CallerMemory: cmp.Or(config.CallerMemory, membudget.CallerMemory(cgroup.MemoryLimit())), ReadMemory: s.readMemory(),
 	})
 	s.startVolumeMonitor(maxWALs, log)
 	s.Scanner = dbscan.New(s.Server, volume.Layout(config.Dir), func() bool { return s.HasJoined() && s.Self() != nil })
+	s.CrossCheck = crosscheck.New(crossCheckedMember{s}, s.Scanner, config.ColdStart.IsGated && s.Scanner.FollowsCrash(), log)
 	s.Scanner.Start(s.repeat)
+	go s.CrossCheck.Run(port.ctx)
 	go s.repeat(s.checkInterval(), s.checkProgress)
 	go s.repeat(checksPerSample*s.checkInterval(), s.samples.update)
 	go s.repeat(termSampleInterval, func() { s.sampleTerm() })
 	go s.repeat(filter.SweepInterval, s.filter.Sweep)
+	go s.repeat(checksPerKeyRead*s.checkInterval(), func() { s.filter.SetReadMemory(s.readMemory()) })
 	go s.repeat(checksPerKeyRead*s.checkInterval(), s.reloadTokenKey)
 	go s.measureIncomingDatabase()
 	go s.renewLeasesWhileFenced()

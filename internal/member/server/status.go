@@ -42,6 +42,7 @@ func (s *Server) Status(ready bool) *memberapi.Etcd {
 		WriteStop:    new(s.WriteStop()),
 	}
 	status.Hashes, status.Comparing = s.Scanner.ReportHashes(facts.backend, facts.revision, facts.hashes)
+	status.Withheld, status.Differences = s.CrossCheck.Withheld(), s.CrossCheck.Differences()
 	status.Sending, status.Receiving = s.Clients.snapshotReads.transfer.Load(), s.incoming.transfer.Load()
 	status.Clients = s.conns.Report(time.Now())
 	status.Clients.Policy = s.config.Plaintext

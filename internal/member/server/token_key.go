@@ -1,6 +1,7 @@
 package server
 
 import (
+	"crypto/rand"
 	"fmt"
 	"os"
 	"strconv"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/member/filter/authn"
 )
 
 // checksPerKeyRead is the number of checks of the progress after which the mounted key for tokens is read again.
@@ -21,10 +23,19 @@ func (c Config) readTokenKey() ([]byte, error) {
 	return key, err
 }
 
+// SignPeerRequest signs with the mounted key, so it works before etcd has started. Without a usable key, nobody can match the result.
+func (c Config) SignPeerRequest(request string) string {
+	key, err := c.readTokenKey()
+	if err != nil {
+		return rand.Text()
+	}
+	return authn.SignPeerRequest(key, request)
+}
+
 // reloadTokenKey keeps the previous key if the mounted one is unusable.
 func (s *Server) reloadTokenKey() {
 	if key, err := s.config.readTokenKey(); err == nil {
-		s.filter.SetTokenKey(key)
+		s.filter.Auth.SetTokenKey(key)
 	}
 }
 

@@ -33,10 +33,14 @@ type Comparisons struct {
 	// Since and Round are reported in memberapi.ComparisonStatus.
 	Since time.Time `json:"since"`
 	Round int64     `json:"round,omitempty"`
-	// Compactions holds the hashes that compactions produced, and Requested the hashes that the operator requested.
+	// Compactions holds the hashes that compactions produced, and Requested the hashes that the operator or a member requested.
 	// Both are ordered oldest first.
 	Compactions []memberapi.KeysHash `json:"compactions,omitempty"`
 	Requested   []memberapi.KeysHash `json:"requested,omitempty"`
+	// Outvoted is true while the member serves no client because of these hashes.
+	Outvoted bool `json:"outvoted,omitempty"`
+	// StoppedCleanly is false while etcd runs, and therefore after a crash.
+	StoppedCleanly bool `json:"stoppedCleanly,omitempty"`
 }
 
 // ReadComparisons returns the stored hashes of a member. If the file is missing, is damaged or belongs to another
@@ -62,7 +66,7 @@ func ReadComparisons(l Layout, cluster etcd.ClusterID, member etcd.MemberID, rel
 		c.Since = now
 	}
 	if c.ReleaseLine != releaseLine || c.Database != l.DatabaseID() {
-		c.ReleaseLine, c.Compactions, c.Requested = releaseLine, nil, nil
+		c.ReleaseLine, c.Compactions, c.Requested, c.Outvoted = releaseLine, nil, nil, false
 	}
 	return c, true
 }

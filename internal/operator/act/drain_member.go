@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -18,6 +19,10 @@ import (
 
 // leaveService removes pods from the client Service, and records the time in an annotation.
 func (a *Actor) leaveService(ctx context.Context, s *Scope, step action.LeaveService) error {
+	for _, name := range step.Members {
+		a.drainEarly(ctx, s, name)
+	}
+
 	return a.patchPods(ctx, s, step.Members, func(pod *corev1.Pod) {
 		if pod.Labels[v1alpha1.LabelServing] == "false" && pod.Annotations[v1alpha1.AnnotationWithdrawn] != "" {
 			return
@@ -25,6 +30,18 @@ func (a *Actor) leaveService(ctx context.Context, s *Scope, step action.LeaveSer
 		metav1.SetMetaDataLabel(&pod.ObjectMeta, v1alpha1.LabelServing, "false")
 		metav1.SetMetaDataAnnotation(&pod.ObjectMeta, v1alpha1.AnnotationWithdrawn, a.Now().UTC().Format(time.RFC3339Nano))
 	})
+}
+
+// earlyDrainID is the same each time, so that a label that cannot be written does not make clients reconnect again and again.
+const earlyDrainID = "before the withdrawal"
+
+// drainEarly moves most clients while the pod is still in the Service. Cilium may reset the connections to a pod as soon as it leaves,
+// with their requests in flight. Some clients return to this member, so the usual drain must follow, and makes up for a failure here.
+func (a *Actor) drainEarly(ctx context.Context, s *Scope, name etcd.MemberName) {
+	report, err := a.refreshReport(ctx, s, name)
+	if err == nil && report.Etcd != nil && !ptr.Equal(report.Etcd.Drained, new(earlyDrainID)) {
+		_ = a.sendDrain(ctx, s, name, report.Etcd, earlyDrainID)
+	}
 }
 
 // joinService puts pods back into the client Service.
@@ -79,8 +96,12 @@ func (a *Actor) drainAgent(ctx context.Context, s *Scope, name etcd.MemberName, 
 	if report.Etcd == nil {
 		return NotYetf("%s does not run etcd", name)
 	}
-	request := memberapi.DrainRequest{ClusterID: report.Etcd.ClusterID, MemberID: report.Etcd.MemberID, DrainID: drainID}
-	_, err = a.Agents.Client(s.Agents[name]).Drain(ctx, request)
+	return a.sendDrain(ctx, s, name, report.Etcd, drainID)
+}
+
+func (a *Actor) sendDrain(ctx context.Context, s *Scope, name etcd.MemberName, status *memberapi.Etcd, drainID string) error {
+	request := memberapi.DrainRequest{ClusterID: status.ClusterID, MemberID: status.MemberID, DrainID: drainID}
+	_, err := a.Agents.Client(s.Agents[name]).Drain(ctx, request)
 	if hasAgentResponded(err) {
 		return err
 	}

@@ -31,21 +31,24 @@ import (
 // extra requests.
 const diagnosisDelay = 3 * time.Second
 
-// observePodProblems sets the Problem of each unreachable member in res, if Kubernetes reports a cause.
+// observePodProblems sets the Problem of each unreachable member in res, if Kubernetes reports a cause. It also sets RecentCrash.
 func (o *Observer) observePodProblems(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
 	for i := range res.Observation.Members {
 		m := &res.Observation.Members[i]
 		if m.PendingResize != "" {
 			m.ResizeAdvice = adviseOnResize(c, res.Pods[m.Name])
 		}
-		if m.Agent != nil {
-			continue
+
+		if m.Agent == nil {
+			problem, err := o.diagnoseMember(ctx, c, res, m)
+			if err != nil {
+				return err
+			}
+			m.Problem = problem
 		}
-		problem, err := o.diagnoseMember(ctx, c, res, m)
-		if err != nil {
-			return err
+		if pod := res.Pods[m.Name]; pod != nil && m.Problem == nil {
+			m.RecentCrash = findRecentCrash(c, pod, m.Agent, o.Now())
 		}
-		m.Problem = problem
 	}
 	return nil
 }
@@ -229,13 +232,12 @@ func diagnoseMemberContainer(c *v1alpha1.EtcdCluster, pod *corev1.Pod) *state.Pr
 	status, template := podstatus.Container(pod, resource.ContainerName), c.Spec.PodTemplate
 	waiting, last := cmp.Or(status.State.Waiting, &corev1.ContainerStateWaiting{}), cmp.Or(status.State.Terminated, status.LastTerminationState.Terminated)
 	isCrashLooping := waiting.Reason == "CrashLoopBackOff"
-	wasOOMKilled := last != nil && (last.Reason == "OOMKilled" || classify.IsOutOfMemory(last.Message))
 	switch {
 	case cannotPullImage(status):
 		hasPullPolicy := template.ImagePullPolicy == corev1.PullAlways || template.ImagePullPolicy == corev1.PullNever
 		return newProblem(reason.ImagePullFailed, fmt.Sprintf("its image %s cannot be pulled", status.Image),
 			removePodSetting("imagePullPolicy").If(hasPullPolicy), advice.SetImagePullSecret, advice.ProvideMemberImage)
-	case wasOOMKilled && (isCrashLooping || status.State.Terminated != nil), classify.IsOutOfMemory(waiting.Message):
+	case wasOOMKilled(last) && (isCrashLooping || status.State.Terminated != nil), classify.IsOutOfMemory(waiting.Message):
 		problem := describeOutOfMemory(c, pod, reason.PodCrashLooping)
 		problem.Transient = status.State.Terminated != nil && status.RestartCount == 0 // The kubelet restarts it at once.
 		return problem

@@ -75,7 +75,11 @@ func (o *Observer) observeVerificationJob(ctx context.Context, r *v1alpha1.EtcdR
 	name := resource.SecondVerificationJobName(r.Name)
 	if r.Spec.DryRun {
 		name = resource.PreviewJobName(r.Name)
+		if selected := backupformat.DecodeSelectedState(r.Annotations[backupformat.AnnotationSelectedState]); selected != nil {
+			return verificationJob{Job: backupplan.Job{State: state.JobSucceeded, Result: selected}, isLast: true}, nil
+		}
 	}
+
 	job.live, job.Job, err = o.ObserveJob(ctx, r, name)
 	if job.isLast = job.live != nil || r.Spec.DryRun; err == nil && !job.isLast {
 		job.live, job.Job, err = o.ObserveJob(ctx, r, resource.VerificationJobName(r.Name))

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/advice"
@@ -21,8 +22,10 @@ var notes = []func(*state.Cluster, decision.Decision) decision.Note{
 	maintenance.RefusedWritesNote,
 	deletedPVCNote,
 	unhealthyVotersNote,
+	recentCrashNote,
 	lifecycle.DelayedHibernationNote,
 	membership.HashMismatchNote,
+	membership.DifferencesNote,
 	certificates.WrongCertificatesNote,
 	pendingRestoreNote,
 	recovery.NetworkNote,
@@ -41,6 +44,27 @@ var notes = []func(*state.Cluster, decision.Decision) decision.Note{
 func unhealthyVotersNote(c *state.Cluster, d decision.Decision) (n decision.Note) {
 	if d.Reason == reason.Paused || d.Reason == reason.WrongPeerURL {
 		n.Message = decision.UnhealthyVotersWarning(c)
+	}
+	return n
+}
+
+// recentCrashNote reports the members that the kubelet has restarted, with the advice for the first of each cause.
+func recentCrashNote(c *state.Cluster, _ decision.Decision) (n decision.Note) {
+	var causes []state.Explanation
+	for _, m := range c.Members {
+		if m.RecentCrash == nil {
+			continue
+		}
+
+		causes = append(causes, state.Explanation{Subject: string(m.Name), Cause: m.RecentCrash.Message})
+		for _, a := range m.RecentCrash.Advice {
+			isGiven := slices.ContainsFunc(n.Advice, func(earlier advice.Advice) bool { return earlier.Name == a.Name })
+			n.Message = n.Advise(a.If(!isGiven))
+		}
+	}
+
+	if len(causes) > 0 {
+		n.Message = n.Note("Restarted in the last hour: " + state.JoinCauses(causes))
 	}
 	return n
 }

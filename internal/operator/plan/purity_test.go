@@ -85,6 +85,7 @@ func TestImports(t *testing.T) {
 		"cmp", "fmt", "maps", "slices", "strings",
 		"github.com/quorate/quorate/api/reason",
 		"github.com/quorate/quorate/internal/member/memberapi",
+		"github.com/quorate/quorate/internal/member/memberapi/hashvote",
 		"github.com/quorate/quorate/internal/lib/advice",
 		"github.com/quorate/quorate/internal/lib/message",
 		"github.com/quorate/quorate/internal/lib/etcd",
@@ -98,7 +99,7 @@ func TestImports(t *testing.T) {
 		allowed = append(allowed, "github.com/quorate/quorate/internal/operator/plan/"+name)
 	}
 	var files []string
-	for _, dir := range append(packages, ".", "../../../api/reason") {
+	for _, dir := range append(packages, ".", "../../../api/reason", "../../member/memberapi/hashvote") {
 		found, err := filepath.Glob(filepath.Join(dir, "*.go"))
 		if err != nil || len(found) == 0 {
 			t.Fatalf("no files in %s: %v", dir, err)

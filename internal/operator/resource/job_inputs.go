@@ -3,6 +3,7 @@ package resource
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -33,24 +34,23 @@ func JobDefaults(c *v1alpha1.EtcdCluster, backups ...*v1alpha1.EtcdBackup) v1alp
 	if c != nil {
 		return podsettings.JobDefaults(c.Spec)
 	}
-	var newest v1alpha1.EtcdBackupStatus
+	return ptr.Deref(newestStatus(backups).Record.JobDefaults, v1alpha1.PodTemplate{})
+}
+
+// DatabaseBytes returns the size of the database in the newest of the backups that has one, or zero.
+func DatabaseBytes(backups []*v1alpha1.EtcdBackup) int64 {
+	lacksSize := func(b *v1alpha1.EtcdBackup) bool { return b.Status.SizeBytes == 0 }
+	return newestStatus(slices.DeleteFunc(slices.Clone(backups), lacksSize)).SizeBytes
+}
+
+// newestStatus returns the status of the backup that has started last, or the zero value.
+func newestStatus(backups []*v1alpha1.EtcdBackup) (newest v1alpha1.EtcdBackupStatus) {
 	for _, b := range backups {
 		if newest.StartTime == nil || newest.StartTime.Before(b.Status.StartTime) {
 			newest = b.Status
 		}
 	}
-	return ptr.Deref(newest.Record.JobDefaults, v1alpha1.PodTemplate{})
-}
-
-// DatabaseBytes returns the size of the database in the newest of the backups that has one, or zero.
-func DatabaseBytes(backups []*v1alpha1.EtcdBackup) int64 {
-	var newest v1alpha1.EtcdBackupStatus
-	for _, b := range backups {
-		if b.Status.SizeBytes > 0 && (newest.StartTime == nil || newest.StartTime.Before(b.Status.StartTime)) {
-			newest = b.Status
-		}
-	}
-	return newest.SizeBytes
+	return newest
 }
 
 // JobDefaultsToRecord returns the value for status.record.jobDefaults of a backup. It omits environment variables, which

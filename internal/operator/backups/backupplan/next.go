@@ -169,6 +169,11 @@ func (o Observation) reportSucceededJob(r backupformat.SaveResult) Decision {
 	d := Decision{Outcome: OutcomeComplete, Manifest: r.Manifest, Reason: reason.Complete,
 		Message: message.Newf("%s has every write up to revision %d, verified by %s. %s The backup stays in the store when this object is deleted.",
 			o.Location, r.Manifest.Revision, describeVerification(string(r.Manifest.Verification)), describeConfirmation(r.Manifest.ConfirmedBy))}
+	if r.Differing != "" {
+		d.Warn = true
+		d.Message = d.Message.Warn(fmt.Sprintf("Member %.63s has other keys, so its disk may be damaged", r.Differing)).
+			Note("The members compare their keys within an hour, and the status of the EtcdCluster then says what follows")
+	}
 	if r.NameReused && o.Schedule == "" {
 		d.Reason, d.Warn = reason.NameReused, true
 		d.Message = message.Newf("This is a new backup, not the one that another EtcdBackup %q left in the store", o.Name).

@@ -13,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/test/cure"
 )
@@ -80,6 +81,8 @@ func (o *Observation) applyInput(key, value string) (err error) {
 		o.LateFindJob = &Job{State: state.JobSucceeded, Result: &backupformat.Result{Find: backupformat.FindResult{Manifest: &backupformat.Manifest{Revision: 42}}}}
 	case "name-reused":
 		ensureResult(&o.SaveJob).Save.NameReused = true
+	case "differing":
+		ensureResult(&o.SaveJob).Save.Differing = etcd.MemberName(value)
 	case "too-late":
 		o.Schedule, o.TooLate = "daily", true
 	case "touched":

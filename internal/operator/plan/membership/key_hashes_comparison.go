@@ -12,7 +12,7 @@ import (
 )
 
 // recompareDelaySeconds is the delay before a comparison that outvoted a member is repeated. It is short, because that
-// member still serves clients.
+// member is out of service, or may serve wrong values.
 const recompareDelaySeconds = 10
 
 // hashRetryDelaySeconds replaces recompareDelaySeconds after a member has failed to deliver a requested hash.

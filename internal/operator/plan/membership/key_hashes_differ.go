@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
+	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -41,7 +42,7 @@ func ReportHashMismatch(c *state.Cluster) *decision.Decision {
 		return checkHashMajority(c)
 	case !slices.ContainsFunc(minority, func(l state.ListedMember) bool { return !c.HasCorruptKeys(l.Entry.ID) }):
 		// All of the minority is proven corrupt, so RemoveLostMembers replaces it.
-		return decision.Wait(reason.KeysDiffer, hashMismatchMessage(minority, latest)+" Clients may read wrong values from it until it is replaced.")
+		return decision.Wait(reason.KeysDiffer, hashMismatchMessage(minority, latest)+describeExposure(minority, " until it is replaced"))
 	case isOutvotedTwice(comparisons, voters):
 		return decision.Blocked(reason.KeysDiffer, fmt.Sprintf("Two comparisons found that the data of %s differs from that of the other members. "+
 			"Quorate cannot tell which side is wrong, because it has not seen all of them agree before", state.JoinListedNames(minority)),
@@ -49,9 +50,17 @@ func ReportHashMismatch(c *state.Cluster) *decision.Decision {
 	default:
 		return decision.Wait(reason.KeysDiffer,
 			hashMismatchMessage(minority, latest)+
-				" Clients may read wrong values from it. Waiting for a second comparison, which decides whether it is replaced. "+
+				describeExposure(minority, "")+" Waiting for a second comparison, which decides whether it is replaced. "+
 				"Until then, the cluster is not scaled in.")
 	}
+}
+
+// describeExposure returns a sentence about the clients of outvoted members, after a space.
+func describeExposure(minority []state.ListedMember, until string) string {
+	if slices.ContainsFunc(minority, func(l state.ListedMember) bool { return l.Replica.Agent.Etcd.Withheld == "" }) {
+		return " Clients may read wrong values from it" + until + "."
+	}
+	return " It serves no client" + until + "."
 }
 
 // isOutvotedTwice reports whether the two newest comparisons outvote the same member.
@@ -85,6 +94,20 @@ func checkHashMajority(c *state.Cluster) *decision.Decision {
 func HashMismatchNote(c *state.Cluster, d decision.Decision) (n decision.Note) {
 	if mismatch := ReportHashMismatch(c); mismatch != nil && d.Reason != reason.KeysDiffer {
 		n.Message = mismatch.Message.AsNote()
+	}
+	return n
+}
+
+// DifferencesNote reports the voters whose users, roles or leases differ from a majority's. No member is replaced for that, because
+// no earlier agreement is known.
+func DifferencesNote(c *state.Cluster, _ decision.Decision) (n decision.Note) {
+	for _, voter := range c.Voters() {
+		if !voter.IsRunning() || len(voter.Replica.Agent.Etcd.Differences) == 0 {
+			continue
+		}
+
+		n.Message = n.Warn(fmt.Sprintf("%s has other %s than a majority of the members", voter, list.Join(voter.Replica.Agent.Etcd.Differences))).
+			Advise(decision.WithMember(advice.ReplaceWrongMember, voter))
 	}
 	return n
 }

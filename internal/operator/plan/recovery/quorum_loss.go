@@ -62,7 +62,7 @@ func ReportQuorumLoss(c *state.Cluster) *decision.Decision {
 		d.Note("The cluster recovers by itself as soon as a majority of its members runs").OrAdvise(advice.BringMembersBack)
 	case len(unreachable) > 0 && !slices.ContainsFunc(expected, state.IsLeaderless):
 		d.Reason = reason.MembersUnreachable
-		return d.Join(explainUnreachable(unreachable))
+		return d.Join(explainUnreachable(c, unreachable))
 	}
 	return d.Advise(survivorAdvice(c))
 }
@@ -91,12 +91,15 @@ func withoutSurvivors(unhealthy []state.Member) []state.Member {
 }
 
 // explainUnreachable is for pods that do not answer. It suggests a network problem only if there is no other explanation.
-func explainUnreachable(unreachable []state.Member) (m message.Message) {
+func explainUnreachable(c *state.Cluster, unreachable []state.Member) (m message.Message) {
 	if len(list.Filter(unreachable, state.Member.SeemsToRestart)) == len(unreachable) {
 		return m.Note("The container may be restarting").Advise(advice.InspectPod.With("pod", unreachable[0].Name))
 	}
-	return m.Note("The operator cannot reach the members, but they may still serve clients").
-		Advise(advice.CheckOperatorNetwork.If(!slices.ContainsFunc(unreachable, state.Member.FailsTLSHandshake)))
+
+	// At first, the kubelet has not reported yet if a container has ended.
+	hasOtherCause := func(m state.Member) bool { return m.FailsTLSHandshake() || m.RecentCrash != nil || m.Problem != nil }
+	suspectsNetwork := !c.OutageIsNew && !slices.ContainsFunc(unreachable, hasOtherCause)
+	return m.Note("The operator cannot reach the members, but they may still serve clients").Advise(advice.CheckOperatorNetwork.If(suspectsNetwork))
 }
 
 // reportPermanentQuorumLoss reports that the quorum cannot return by itself: all members with data are up, and all

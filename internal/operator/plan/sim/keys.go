@@ -87,12 +87,24 @@ func (s *State) reportHashes(n *node, e *memberapi.Etcd) {
 	if s.comparisonDue {
 		e.Comparing.Seconds = compareIntervalSeconds
 	}
+	if s.isWithheld(n) {
+		e.Withheld = memberapi.WithheldOutvoted
+	}
 	for slot, h := range n.hashes {
 		if h != notHashed {
 			e.Comparing.Round = int64(slot + 1)
 			e.Hashes = append(e.Hashes, memberapi.KeysHash{Hash: uint32(h), Round: e.Comparing.Round})
 		}
 	}
+}
+
+// isWithheld reports whether an agent serves no client, because a majority with which it had agreed outvotes it. The agent stays so
+// if that majority loses its hashes, which the model leaves out.
+func (s *State) isWithheld(n *node) bool {
+	outvotes := func(_ int, peer *node) bool {
+		return peer.hashes[beforeFlip] == correctKeys && peer.hashes[firstAfterFlip] == correctKeys
+	}
+	return n.hashes[beforeFlip] == correctKeys && n.hashes[firstAfterFlip] == wrongKeys && 2*s.countVoters(outvotes) > s.clusterSize()
 }
 
 // hasKeyMismatch reports whether some voters, but not all, have wrong keys.

@@ -8,6 +8,7 @@ import (
 	"go/token"
 	"io/fs"
 	"maps"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -157,8 +158,7 @@ func writeOverlay(t *testing.T, sources map[string]string) string {
 	dir := t.TempDir()
 	replacements := map[string]string{}
 	for file, source := range sources {
-		path := filepath.Join(dir, file)
-		requireNoError(t, os.MkdirAll(filepath.Dir(path), 0o700))
+		path := filepath.Join(dir, url.PathEscape(file)) // A file may be outside the planner's directory.
 		requireNoError(t, os.WriteFile(path, []byte(source), 0o600))
 		replacements[filepath.Join(root, file)] = path
 	}

@@ -122,7 +122,7 @@ func (s *State) etcdStatus(i int, n *node) *memberapi.Etcd {
 	}
 	if leader != noOrdinal {
 		e.Leader = memberID(int(leader), s.nodes[leader].id)
-		e.Ready = !n.learner && s.alarm.id == 0 && n.confirmed
+		e.Ready = !n.learner && s.alarm.id == 0 && e.Withheld == "" && n.confirmed
 	}
 	return e
 }

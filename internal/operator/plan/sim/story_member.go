@@ -34,9 +34,11 @@ type podOverlay struct {
 	isNew, outdated, diskStalled, foundEmpty, justStarted      bool
 	leaderless, isolated                                       bool
 	trust                                                      state.TrustState
+	withheld                                                   memberapi.Withheld
+	difference                                                 string
 	noProgress                                                 memberapi.NoProgress
 	syncLatency                                                *memberapi.SyncLatency
-	problem, nextPodProblem                                    *state.Problem
+	problem, nextPodProblem, recentCrash                       *state.Problem
 	// status is the agent's explanation of why etcd does not run.
 	status agentStatus
 	// lateMount is the state that the next pod finds on a volume that this pod found empty.
@@ -137,6 +139,8 @@ func (s *Story) podKeywords(i int) keywords {
 	p := &m.pod
 	return keywords{
 		"silent":    &p.agentError,      // why the operator cannot reach the agent
+		"withheld":  &p.withheld,        // why the agent serves no client
+		"differs":   &p.difference,      // what differs from the majority besides keys
 		"hangs":     &p.diskStalled,     // the disk does not respond
 		"stuck":     &p.noProgress,      // why the member applies nothing
 		"sync":      p.parseSyncLatency, // the WAL sync time in milliseconds: low/high
@@ -165,6 +169,8 @@ func (s *Story) podKeywords(i int) keywords {
 		"trouble": func(value string) { p.problem = parseProblem(value) },
 		"passing": func(value string) { p.problem = parseProblem(value); p.problem.Transient = true },
 		"next":    func(value string) { p.nextPodProblem = parseProblem(value) },
+		// The kubelet has restarted the container for this problem.
+		"restarted": func(value string) { p.recentCrash = parseProblem(value) },
 		// The spec changes that require a restart. An empty value means that the pod matches the spec.
 		"stale": func(changes string) { p.restartChanges, n.config = changes, s.model.spec.config },
 		// Neither the operator nor the peers can reach the member.

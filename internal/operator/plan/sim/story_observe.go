@@ -100,8 +100,8 @@ func (s *Story) overlayMember(i int, m *state.Member) {
 	}
 	m.Node, m.Cordoned, m.InPlaceChanges, m.PendingResize = overlay.nodeName, overlay.cordoned, parseChanges(p.inPlaceChanges), p.pendingChanges
 	m.RestartChanges, m.Trust, m.Problem = cmp.Or(p.restartChanges, m.RestartChanges), cmp.Or(p.trust, m.Trust), cmp.Or(p.problem, m.Problem)
-	m.PodOutdated, m.Ready = m.PodOutdated || p.outdated, m.Ready && !p.diskStalled && !p.leaderless
-	m.RenewalDrainID = p.renewalDrainID
+	m.PodOutdated, m.Ready = m.PodOutdated || p.outdated, m.Ready && !p.diskStalled && !p.leaderless && p.withheld == ""
+	m.RenewalDrainID, m.RecentCrash = p.renewalDrainID, p.recentCrash
 	m.PodIsNew, m.Ready = p.isNew, m.Ready && !p.isNew && !v.gated
 	m.AgentFailure = classify.ConnectionError(overrideMessage(m.AgentFailure.Message, p.agentError))
 	m.VolumeLossEvidence = overrideMessage(m.VolumeLossEvidence, v.lossEvidence)
@@ -162,6 +162,7 @@ func (s *Story) overlayEtcd(i int, r *memberapi.Report) {
 	s.keys.overlayStatus(i, &s.members[i].volume, e)
 	p := s.members[i].pod
 	e.NoProgress, e.SyncLatency, e.Ready = p.noProgress, p.syncLatency, e.Ready && p.noProgress == "" && !s.members[i].volume.gated
+	e.Withheld, e.Ready, e.Differences = p.withheld, e.Ready && p.withheld == "", strings.Fields(p.difference)
 	if p.diskStalled || p.leaderless {
 		e.Stalled, e.Leader, e.Ready, r.LocalMembers = p.diskStalled, 0, false, s.model.observeMemberList(true).Members
 		e.Isolated = p.isolated

@@ -103,6 +103,11 @@ func (m Member) diagnose() (cause string, _ []advice.Advice) {
 	return m.describeAgentState(), nil
 }
 
+var withheldCauses = map[memberapi.Withheld]string{
+	memberapi.WithheldAfterCrash: "it compares its keys with the other members after a crash, for at most 30 seconds",
+	memberapi.WithheldOutvoted:   "it votes, but serves no client, because its keys differ from those of a majority",
+}
+
 // describeAgentState explains the state of an agent whose report has no message.
 func (m Member) describeAgentState() string {
 	switch m.Agent.State {
@@ -113,6 +118,9 @@ func (m Member) describeAgentState() string {
 	case memberapi.StateRunning:
 		if m.Agent.Etcd != nil && m.Agent.Etcd.Defragmenting {
 			return "its database is being defragmented"
+		}
+		if m.Agent.Etcd != nil && m.Agent.Etcd.Withheld != "" {
+			return withheldCauses[m.Agent.Etcd.Withheld]
 		}
 		if m.AwaitsCheck() {
 			return "etcd runs, and serves clients once its data is checked"

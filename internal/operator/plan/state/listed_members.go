@@ -28,7 +28,8 @@ func (l ListedMember) String() string {
 	return string(l.Replica.Name)
 }
 
-func (l ListedMember) id() etcd.MemberID { return l.Entry.ID }
+// MemberID implements hashvote.Voter.
+func (l ListedMember) MemberID() etcd.MemberID { return l.Entry.ID }
 
 // ListedMembers matches the member list with the replicas, and returns it sorted by ordinal.
 func (c *Cluster) ListedMembers() []ListedMember {

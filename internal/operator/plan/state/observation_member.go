@@ -45,6 +45,8 @@ type Member struct {
 	Trust TrustState
 	// Problem explains why the pod or its PVC does not come up. It is nil if no cause is known.
 	Problem *Problem
+	// RecentCrash explains why the member's container has restarted in the last hour. It is nil if it has not, or if Problem is set.
+	RecentCrash *Problem
 	// VolumeLossEvidence is a message clause with the evidence from Kubernetes that the volume is permanently lost, or
 	// empty if there is none. A missing PVC is represented by a nil PVC instead.
 	VolumeLossEvidence string

@@ -1,0 +1,109 @@
+package authn
+
+import (
+	"encoding/binary"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"go.etcd.io/etcd/api/v3/authpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
+)
+
+// Account is a user in etcd.
+type Account struct {
+	IsRoot       bool
+	passwordHash string
+	password     passwordID
+	noPassword   bool // the user was created so that it can never log in
+	Limits       etcd.UserLimits
+}
+
+// Accounts holds all users at one auth revision. It is immutable.
+type Accounts struct {
+	revision uint64
+	byName   map[string]Account
+}
+
+// Has reports whether a user exists.
+func (all *Accounts) Has(name string) bool {
+	_, exists := all.byName[name]
+	return exists
+}
+
+// accountCache lets requests find their user without a lock of the database.
+type accountCache struct {
+	reading sync.Mutex
+	last    atomic.Pointer[Accounts]
+}
+
+// CurrentAccounts returns the users. Once it returns, etcd's own permission checks see them too.
+func (a *Authenticator) CurrentAccounts() (*Accounts, error) {
+	revision := a.etcd.AuthStore().Revision()
+	if last := a.cache.last.Load(); last != nil && last.revision >= revision {
+		return last, nil
+	}
+	a.cache.reading.Lock()
+	defer a.cache.reading.Unlock()
+	if last := a.cache.last.Load(); last != nil && last.revision >= revision {
+		return last, nil
+	}
+	current, err := a.readAccounts(a.etcd.Backend())
+	if err == nil {
+		a.cache.last.Store(current)
+	}
+	return current, err
+}
+
+// readAccounts takes the write lock, because etcd raises the auth revision before a change is visible to readers.
+// AuthStore.UserGet is no alternative: in etcd 3.5 it advances the consistent index, which only the apply loop may do.
+func (a *Authenticator) readAccounts(db etcdline.Backend) (_ *Accounts, err error) {
+	defer a.recoverRead(db, &err)
+	tx := db.BatchTx()
+	tx.LockOutsideApply()
+	defer tx.Unlock()
+	all := &Accounts{byName: map[string]Account{}}
+	if _, values := tx.UnsafeRange(etcdline.AuthBucket, []byte("authRevision"), nil, 0); len(values) == 1 {
+		all.revision = binary.BigEndian.Uint64(values[0])
+	}
+	return all, tx.UnsafeForEach(etcdline.UsersBucket, func(name, value []byte) error {
+		user := &authpb.User{}
+		if err := etcdrpc.Unmarshal(value, user); err != nil {
+			return status.Errorf(codes.Internal, "etcdserver: cannot read the users: %v", err)
+		}
+		all.byName[string(name)] = Account{
+			IsRoot: slices.Contains(user.Roles, etcd.Root), Limits: etcd.LimitsOf(user.Roles),
+			passwordHash: string(user.Password), password: newPasswordID(user.Password), noPassword: user.Options != nil && user.Options.NoPassword,
+		}
+		return nil
+	})
+}
+
+var errDatabaseClosed = status.Error(codes.Unavailable, "etcdserver: the member is closing or replacing its database")
+
+// recoverRead must be deferred by a function that reads users or roles from db, or with nil through the auth store. etcd panics if it
+// has closed the database meanwhile, as it does after receiving a snapshot.
+func (a *Authenticator) recoverRead(db etcdline.Backend, err *error) {
+	if cause := recover(); cause != nil {
+		*err = etcdline.ReportReadPanic(a.etcd, db, cause, errDatabaseClosed)
+	}
+}
+
+// findAccount returns etcd's "permission denied" if the user does not exist.
+func (a *Authenticator) findAccount(name string) (Account, error) {
+	all, err := a.CurrentAccounts()
+	if err != nil {
+		return Account{}, err
+	}
+	found, exists := all.byName[name]
+	if !exists {
+		return Account{}, rpctypes.ErrGRPCPermissionDenied
+	}
+	return found, nil
+}

@@ -1,0 +1,17 @@
+package etcdrpc
+
+// KeyRange is one key, or a range in etcd's notation.
+type KeyRange struct {
+	Key, End []byte
+}
+
+// AllKeys contains every key. It must not be modified.
+var AllKeys = KeyRange{Key: []byte{0}, End: []byte{0}}
+
+// Contains reports whether key is in the range.
+func (r KeyRange) Contains(key []byte) bool {
+	if len(r.End) == 0 {
+		return string(key) == string(r.Key)
+	}
+	return string(key) >= string(r.Key) && (string(r.End) == "\x00" || string(key) < string(r.End))
+}
