@@ -128,6 +128,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.JoiningApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Maintenance"):
 		return &apiv1alpha1.MaintenanceApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("MemberCrash"):
+		return &apiv1alpha1.MemberCrashApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("MemberDefragmentation"):
 		return &apiv1alpha1.MemberDefragmentationApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("MemberImageRecord"):

@@ -219,10 +219,33 @@ type MemberStatus struct {
 	// +optional
 	EvictionTime *metav1.Time `json:"evictionTime,omitempty"`
 
+	// The member's last crash, for one hour, even if its pod has been replaced. The condition Ready has the advice.
+	// +optional
+	LastCrash *MemberCrash `json:"lastCrash,omitempty"`
+
 	// Why the member is not ready. The condition Ready has the advice.
 	// +kubebuilder:validation:MaxLength=1024
 	// +optional
 	Message string `json:"message,omitempty"`
+}
+
+// MemberCrash is an unplanned end of a member's container.
+type MemberCrash struct {
+	// When the container ended.
+	// +required
+	Time metav1.Time `json:"time,omitzero"`
+
+	// The exit code of the container.
+	// +optional
+	ExitCode int32 `json:"exitCode,omitempty"`
+
+	// Whether the container ran out of memory.
+	// +optional
+	OutOfMemory bool `json:"outOfMemory,omitempty"`
+
+	// The memory limit that the container had, in bytes. Not set if it had none.
+	// +optional
+	MemoryLimitBytes int64 `json:"memoryLimitBytes,omitempty"`
 }
 
 // PendingApproval is a member restart that waits for approval.

@@ -65,4 +65,8 @@ func TestLargeReadsKillNoMember(t *testing.T) {
 	c.waitForMessage("Restarted in the last hour: " + victim + ": its container ran out of memory, with a limit of 512Mi")
 	c.waitForReady()
 	assertContains(t, c.runPlugin("status", c.name), "out of memory", "Next step", "1Gi")
+
+	c.kubectl("delete", "pod", victim)
+	c.waitForReady()
+	c.waitForMessage("Restarted in the last hour: " + victim + ": its container ran out of memory")
 }

@@ -1463,6 +1463,21 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: nodeDrain
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.NodeDrain
+- name: com.github.quorate.quorate.api.v1alpha1.MemberCrash
+  map:
+    fields:
+    - name: exitCode
+      type:
+        scalar: numeric
+    - name: memoryLimitBytes
+      type:
+        scalar: numeric
+    - name: outOfMemory
+      type:
+        scalar: boolean
+    - name: time
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.quorate.quorate.api.v1alpha1.MemberDefragmentation
   map:
     fields:
@@ -1507,6 +1522,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: id
       type:
         scalar: string
+    - name: lastCrash
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.MemberCrash
     - name: message
       type:
         scalar: string

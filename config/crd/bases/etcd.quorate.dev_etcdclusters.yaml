@@ -4057,6 +4057,40 @@ spec:
                       description: The member's ID as etcd prints it, in hexadecimal.
                       maxLength: 32
                       type: string
+                    lastCrash:
+                      description: The member's last crash, for one hour, even if
+                        its pod has been replaced. The condition Ready has the advice.
+                      properties:
+                        exitCode:
+                          description: The exit code of the container.
+                          format: int32
+                          maximum: 2147483647
+                          minimum: -2147483647
+                          type: integer
+                          x-kubernetes-validations:
+                          - message: must be an integer
+                            rule: type(self) == int
+                        memoryLimitBytes:
+                          description: The memory limit that the container had, in
+                            bytes. Not set if it had none.
+                          format: int64
+                          maximum: 9007199254740991
+                          minimum: -9007199254740991
+                          type: integer
+                          x-kubernetes-validations:
+                          - message: must be an integer
+                            rule: type(self) == int
+                        outOfMemory:
+                          description: Whether the container ran out of memory.
+                          type: boolean
+                        time:
+                          description: When the container ended.
+                          maxLength: 35
+                          pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                          type: string
+                      required:
+                      - time
+                      type: object
                     message:
                       description: Why the member is not ready. The condition Ready
                         has the advice.

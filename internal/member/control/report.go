@@ -1,14 +1,11 @@
 package control
 
 import (
-	"github.com/quorate/quorate/internal/lib/cgroup"
 	"github.com/quorate/quorate/internal/lib/version"
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/volume"
 )
-
-var startMemoryLimit = cgroup.MemoryLimit()
 
 // Report returns the member's report for the operator. It never waits for a task.
 func (h *Handler) Report() memberapi.Report {
@@ -30,9 +27,6 @@ func (h *Handler) Report() memberapi.Report {
 		},
 		Binary: etcdline.BinaryVersion().String(), Trust: h.Config.Trust(v.Server), Snapshot: snapshot, Archive: h.ArchiveStatus(),
 		AgentVersion: version.Version, VolumeFormat: volume.Format,
-	}
-	if startMemoryLimit != cgroup.Unlimited {
-		r.StartMemoryLimit = startMemoryLimit
 	}
 	if record.ID != "" {
 		r.Volume.Provenance = &v.Provenance

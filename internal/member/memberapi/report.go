@@ -133,8 +133,6 @@ type Report struct {
 	AgentVersion string `json:"agentVersion,omitempty"`
 	// VolumeFormat is the format in which this agent writes its volume.
 	VolumeFormat int32 `json:"volumeFormat,omitempty"`
-	// StartMemoryLimit is the container's memory limit in bytes when the agent started, or 0 if it had none.
-	StartMemoryLimit int64 `json:"startMemoryLimit,omitempty"`
 	// Etcd is the status of the embedded server, or nil if etcd is not running.
 	Etcd *Etcd `json:"etcd,omitempty"`
 	// Upgrade is the preparation for another release line, or nil if none was requested since the agent started.

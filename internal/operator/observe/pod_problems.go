@@ -31,7 +31,7 @@ import (
 // extra requests.
 const diagnosisDelay = 3 * time.Second
 
-// observePodProblems sets the Problem of each unreachable member in res, if Kubernetes reports a cause. It also sets RecentCrash.
+// observePodProblems sets the Problem of each unreachable member in res, if Kubernetes reports a cause. It also reports crashes.
 func (o *Observer) observePodProblems(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
 	for i := range res.Observation.Members {
 		m := &res.Observation.Members[i]
@@ -46,8 +46,11 @@ func (o *Observer) observePodProblems(ctx context.Context, c *v1alpha1.EtcdClust
 			}
 			m.Problem = problem
 		}
-		if pod := res.Pods[m.Name]; pod != nil && m.Problem == nil {
-			m.RecentCrash = findRecentCrash(c, pod, m.Agent, o.Now())
+
+		pod := res.Pods[m.Name]
+		m.LastCrash = findLastCrash(c, string(m.Name), pod, o.Now())
+		if m.LastCrash != nil && pod != nil && m.Problem == nil {
+			m.RecentCrash = describeCrash(c, pod, *m.LastCrash)
 		}
 	}
 	return nil

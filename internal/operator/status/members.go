@@ -40,6 +40,11 @@ func buildMemberStatuses(v View, leaderName string) []v1alpha1.MemberStatus {
 		if m.Eviction != nil {
 			s.EvictionTime = new(metav1.Unix(m.Eviction.Since, 0))
 		}
+		if crash := m.LastCrash; crash != nil {
+			s.LastCrash = &v1alpha1.MemberCrash{
+				Time: metav1.Unix(crash.Time, 0), ExitCode: crash.ExitCode, OutOfMemory: crash.OutOfMemory, MemoryLimitBytes: crash.MemoryLimit,
+			}
+		}
 		if !s.Ready {
 			s.Message = bounds.Truncate(explainNotReady(v, m, listed || desired), 1024)
 		}

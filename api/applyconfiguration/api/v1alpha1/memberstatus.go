@@ -30,6 +30,8 @@ type MemberStatusApplyConfiguration struct {
 	// When Quorate found the member evicted from the cordoned node that has its local volume.
 	// spec.maintenance.nodeDrain.gracePeriod counts from this time.
 	EvictionTime *v1.Time `json:"evictionTime,omitempty"`
+	// The member's last crash, for one hour, even if its pod has been replaced. The condition Ready has the advice.
+	LastCrash *MemberCrashApplyConfiguration `json:"lastCrash,omitempty"`
 	// Why the member is not ready. The condition Ready has the advice.
 	Message *string `json:"message,omitempty"`
 }
@@ -101,6 +103,14 @@ func (b *MemberStatusApplyConfiguration) WithReplaceable(value bool) *MemberStat
 // If called multiple times, the EvictionTime field is set to the value of the last call.
 func (b *MemberStatusApplyConfiguration) WithEvictionTime(value v1.Time) *MemberStatusApplyConfiguration {
 	b.EvictionTime = &value
+	return b
+}
+
+// WithLastCrash sets the LastCrash field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LastCrash field is set to the value of the last call.
+func (b *MemberStatusApplyConfiguration) WithLastCrash(value *MemberCrashApplyConfiguration) *MemberStatusApplyConfiguration {
+	b.LastCrash = value
 	return b
 }
 

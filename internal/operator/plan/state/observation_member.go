@@ -45,7 +45,9 @@ type Member struct {
 	Trust TrustState
 	// Problem explains why the pod or its PVC does not come up. It is nil if no cause is known.
 	Problem *Problem
-	// RecentCrash explains why the member's container has restarted in the last hour. It is nil if it has not, or if Problem is set.
+	// LastCrash is nil unless the member's container has crashed in the last hour, in this pod or in an earlier one.
+	LastCrash *Crash
+	// RecentCrash explains LastCrash. It is nil if Problem is set, or while the member has no pod.
 	RecentCrash *Problem
 	// VolumeLossEvidence is a message clause with the evidence from Kubernetes that the volume is permanently lost, or
 	// empty if there is none. A missing PVC is represented by a nil PVC instead.
@@ -142,4 +144,14 @@ type PVC struct {
 	PendingExpansion string
 	// Version is the copy of Record.Version in an annotation.
 	Version string
+}
+
+// Crash is an unplanned end of a member's container. The status keeps it, because a new pod knows nothing of it.
+type Crash struct {
+	// Time is in Unix seconds.
+	Time        int64
+	ExitCode    int32
+	OutOfMemory bool
+	// MemoryLimit is the container's limit in bytes when the operator first saw the crash, or 0 if it had none.
+	MemoryLimit int64
 }
