@@ -28,6 +28,8 @@ type Record struct {
 	// gets the address of the cluster's client Service from the EndpointSlice SliceName, once for each of Pods.
 	Services []corev1.Service `json:"services,omitempty"`
 	Pods     []string         `json:"pods,omitempty"`
+	// Endpoints is true if a Service without a selector also has those addresses in Endpoints of its name, which kube-dns reads.
+	Endpoints bool `json:"endpoints,omitempty"`
 	// User, PasswordSecret and TLSSecret are the flags with which the plugin has connected to the source.
 	User           string `json:"user,omitempty"`
 	PasswordSecret string `json:"passwordSecret,omitempty"`
