@@ -66,7 +66,7 @@ func TestLargeReadsKillNoMember(t *testing.T) {
 	c.waitForReady()
 	assertContains(t, c.runPlugin("status", c.name), "out of memory", "Next step", "1Gi")
 
-	c.kubectl("delete", "pod", victim)
+	c.evictWhenAllowed(victim)
 	c.waitForReady()
 	c.waitForMessage("Restarted in the last hour: " + victim + ": its container ran out of memory")
 }
