@@ -120,7 +120,7 @@ func TestMembershipChangePermissions(t *testing.T) {
 		"list /nodes", "get storage.k8s.io/storageclasses",
 		"list /persistentvolumes", "list storage.k8s.io/storageclasses", "list storage.k8s.io/csistoragecapacities", // Find room for a volume.
 	}
-	readOnlyResources := []string{"/persistentvolumes", "/nodes", "storage.k8s.io/storageclasses", "discovery.k8s.io/endpointslices"}
+	readOnlyResources := []string{"/persistentvolumes", "/nodes", "storage.k8s.io/storageclasses", "discovery.k8s.io/endpointslices", "/endpoints"}
 	clusterWide, namespaced := rulesByRole(t, render(t, "rbac")), rulesByRole(t, render(t, "namespaced"))
 	for name, granted := range map[string]map[string]bool{
 		"cluster-wide": expandPermissions(slices.Concat(clusterWide["ClusterRole/quorate-operator"], clusterWide["ClusterRole/quorate-operator-read"])),

@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
@@ -40,6 +41,7 @@ func runManager(ctx context.Context, o *options) error {
 		return fmt.Errorf("find the API server: %w", err)
 	}
 	config.QPS, config.Burst = 200, 400 // API Priority and Fairness on the server is the effective limit.
+	config.WarningHandlerWithContext = warningFilter{log.NewKubeAPIWarningLogger(log.KubeAPIWarningLoggerOptions{})}
 	config.Wrap(fault.Kubernetes)
 	config.Wrap(bounds.WrapTransport)
 

@@ -65,6 +65,8 @@ func testOperatorPermissions(t *testing.T) {
 		"create clusterrolebindings":              "no",
 		"list endpointslices.discovery.k8s.io":    "yes",
 		"delete endpointslices.discovery.k8s.io":  "no",
+		"get endpoints":                           "yes",
+		"update endpoints":                        "no",
 		"patch nodes":                             "no",
 		"delete nodes":                            "no",
 	} {

@@ -83,6 +83,10 @@ rules:
 - apiGroups: [discovery.k8s.io]
   resources: [endpointslices]
   verbs: [get, list, watch]
+# Whether the names of the old pods still lead to a cluster after a move, also with kube-dns. Read by name.
+- apiGroups: [""]
+  resources: [endpoints]
+  verbs: [get]
 # Events are written for people, and read for what keeps a pod from starting.
 - apiGroups: [""]
   resources: [events]

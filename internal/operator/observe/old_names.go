@@ -10,6 +10,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/utils/ptr"
@@ -75,7 +76,7 @@ func (o *Observer) readOldNames(ctx context.Context, c *v1alpha1.EtcdCluster, re
 	var faults []string
 	if err == nil {
 		runs := ptr.Deref(set.Spec.Replicas, 1) > 0 || hasPods && (last.hadPods || reported != nil)
-		if faults, err = o.describeServiceFaults(ctx, c, record.Services); runs {
+		if faults, err = o.describeServiceFaults(ctx, c, record); runs {
 			faults = slices.Insert(faults, 0, fmt.Sprintf("The old StatefulSet %q runs again.", set.Name))
 		}
 	}
@@ -93,12 +94,12 @@ func (o *Observer) readOldNames(ctx context.Context, c *v1alpha1.EtcdCluster, re
 }
 
 // describeServiceFaults returns one sentence for each fault that it has found, even with an error.
-func (o *Observer) describeServiceFaults(ctx context.Context, c *v1alpha1.EtcdCluster, services []corev1.Service) (faults []string, firstErr error) {
-	for _, want := range services[:min(len(services), maxOldServices)] {
+func (o *Observer) describeServiceFaults(ctx context.Context, c *v1alpha1.EtcdCluster, record oldnames.Record) (faults []string, firstErr error) {
+	for _, want := range record.Services[:min(len(record.Services), maxOldServices)] {
 		if len(validation.IsDNS1123Label(want.Name)) > 0 {
 			continue
 		}
-		isBroken, err := o.leadsElsewhere(ctx, c, &want)
+		isBroken, err := o.leadsElsewhere(ctx, c, &want, record.Endpoints)
 		if firstErr = cmp.Or(firstErr, err); isBroken && err == nil {
 			faults = append(faults, fmt.Sprintf("The old Service %q does not lead to this cluster.", want.Name))
 		}
@@ -106,8 +107,8 @@ func (o *Observer) describeServiceFaults(ctx context.Context, c *v1alpha1.EtcdCl
 	return faults, firstErr
 }
 
-// leadsElsewhere reports whether an old Service exists, and does not lead to the cluster.
-func (o *Observer) leadsElsewhere(ctx context.Context, c *v1alpha1.EtcdCluster, want *corev1.Service) (bool, error) {
+// leadsElsewhere reports whether an old Service exists, and does not lead to the cluster. hasEndpoints is that of oldnames.Record.
+func (o *Observer) leadsElsewhere(ctx context.Context, c *v1alpha1.EtcdCluster, want *corev1.Service, hasEndpoints bool) (bool, error) {
 	live, target, slice := &corev1.Service{}, &corev1.Service{}, &discoveryv1.EndpointSlice{}
 	if found, err := GetIfExists(ctx, o.Live, "Service", c.Namespace, want.Name, live); !found {
 		return false, err
@@ -118,6 +119,27 @@ func (o *Observer) leadsElsewhere(ctx context.Context, c *v1alpha1.EtcdCluster, 
 	if _, err := GetIfExists(ctx, o.Live, "Service", c.Namespace, names.ClientService(c.Name), target); err != nil {
 		return false, err
 	}
+
 	_, err := GetIfExists(ctx, o.Live, "EndpointSlice", c.Namespace, oldnames.SliceName(want.Name), slice)
-	return !slices.ContainsFunc(slice.Endpoints, func(e discoveryv1.Endpoint) bool { return slices.Contains(e.Addresses, target.Spec.ClusterIP) }), err
+	isInSlice := slices.ContainsFunc(slice.Endpoints, func(e discoveryv1.Endpoint) bool { return slices.Contains(e.Addresses, target.Spec.ClusterIP) })
+	if !isInSlice || !hasEndpoints {
+		return !isInSlice, err
+	}
+	return o.endpointsLackAddress(ctx, c.Namespace, want.Name, target.Spec.ClusterIP)
+}
+
+// endpointsLackAddress reports whether the Endpoints of a Service, which kube-dns reads, are missing or lack an address.
+func (o *Observer) endpointsLackAddress(ctx context.Context, namespace, service, address string) (bool, error) {
+	endpoints := &corev1.Endpoints{} //nolint:staticcheck // kube-dns reads no EndpointSlices.
+	_, err := GetIfExists(ctx, o.Live, "Endpoints", namespace, service, endpoints)
+	if apierrors.IsForbidden(err) { // A role from an earlier release lacks the permission for good. An error would keep a repaired fault in the status.
+		return false, nil
+	}
+
+	for _, subset := range endpoints.Subsets {
+		if slices.ContainsFunc(subset.Addresses, func(a corev1.EndpointAddress) bool { return a.IP == address }) {
+			return false, nil
+		}
+	}
+	return true, err
 }

@@ -28,6 +28,7 @@ type movedCluster struct {
 	set               appsv1.StatefulSet
 	service, headless corev1.Service
 	slice             discoveryv1.EndpointSlice
+	endpoints         corev1.Endpoints //nolint:staticcheck // kube-dns reads no EndpointSlices.
 	fence             etcd.Fence
 	reported          string
 	forbidden         []string
@@ -52,7 +53,7 @@ func newMovedCluster() *movedCluster {
 func (m *movedCluster) check(t *testing.T, after time.Duration, last OldNames) OldNames {
 	t.Helper()
 	target := &corev1.Service{ObjectMeta: metaOf("demo-client"), Spec: corev1.ServiceSpec{ClusterIP: "10.0.0.1"}}
-	objects := []client.Object{target, m.set.DeepCopy(), m.service.DeepCopy(), m.headless.DeepCopy(), m.slice.DeepCopy()}
+	objects := []client.Object{target, m.set.DeepCopy(), m.service.DeepCopy(), m.headless.DeepCopy(), m.slice.DeepCopy(), m.endpoints.DeepCopy()}
 	o := newTestObserver(m.forbidden, slices.DeleteFunc(objects, func(o client.Object) bool { return o.GetName() == "" })...)
 	o.Cached, o.Now = nil, func() time.Time { return now.Add(after) }
 	o.Live = interceptor.NewClient(o.Live.(client.WithWatch), interceptor.Funcs{
@@ -100,6 +101,36 @@ func TestOldNameFaults(t *testing.T) {
 	} {
 		m := newMovedCluster()
 		test.change(m)
+		if got := m.check(t, 0, OldNames{}).Problem.String(); !strings.Contains(got, test.want) || (got == "") != (test.want == "") {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+// TestOldEndpoints verifies that Endpoints count only if the move has written them, and only if the operator may read them.
+func TestOldEndpoints(t *testing.T) {
+	const headless = `Service "old-headless" does not lead`
+	forbidden := []string{"Endpoints"}
+	for name, test := range map[string]struct {
+		change func(*movedCluster)
+		want   string
+	}{
+		"complete move":    {func(*movedCluster) {}, ""},
+		"deleted":          {func(m *movedCluster) { m.endpoints.Name = "" }, headless},
+		"outdated address": {func(m *movedCluster) { m.endpoints.Subsets[0].Addresses[0].IP = "10.0.0.2" }, headless},
+		"never written":    {func(m *movedCluster) { m.endpoints.Name, m.record.Endpoints = "", false }, ""},
+		"slice deleted":    {func(m *movedCluster) { m.slice.Name = "" }, headless},
+
+		"forbidden":                {func(m *movedCluster) { m.forbidden = forbidden }, ""},
+		"forbidden, slice deleted": {func(m *movedCluster) { m.forbidden, m.slice.Name = forbidden, "" }, headless},
+		"forbidden, another fault": {func(m *movedCluster) { m.forbidden, m.reported, *m.set.Spec.Replicas = forbidden, "earlier", 1 }, "runs again"},
+		"forbidden, repaired":      {func(m *movedCluster) { m.forbidden, m.reported = forbidden, "earlier" }, ""},
+	} {
+		m := newMovedCluster()
+		m.record.Endpoints, m.endpoints.ObjectMeta = true, metaOf("old-headless")
+		m.endpoints.Subsets = []corev1.EndpointSubset{{Addresses: []corev1.EndpointAddress{{IP: "10.0.0.1"}}}} //nolint:staticcheck // as above
+		test.change(m)
+
 		if got := m.check(t, 0, OldNames{}).Problem.String(); !strings.Contains(got, test.want) || (got == "") != (test.want == "") {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}
