@@ -102,7 +102,7 @@ func (s *Server) newGRPCServer(streamCtx context.Context, workers uint32) *grpc.
 	c := s.Config()
 	options := []grpc.ServerOption{
 		grpc.Creds(establishedTLS{}), grpc.ConnectionTimeout(prefaceTimeout), grpc.NumStreamWorkers(workers),
-		grpc.ChainUnaryInterceptor(s.interceptRequest),
+		grpc.ChainUnaryInterceptor(s.refuseLateLogins(streamCtx), s.interceptRequest),
 		endStreams(streamCtx), grpc.ChainStreamInterceptor(s.filter.ServeStream), s.Clients.snapshotReads.interceptor(s.sendSnapshot),
 	}
 	if c.GRPCKeepAliveMinTime > 0 {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"sync/atomic"
 
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -44,6 +45,22 @@ func endStreams(streamCtx context.Context) grpc.ServerOption {
 		}
 		return err
 	})
+}
+
+// refuseLateLogins makes a fenced member hand out no token once it has ended its streams. clientv3 logs in to reopen a watch, often before
+// it learns that the connection closes. If a move is being undone, its next connection leads to the old etcd, which would end the watch
+// for that token. Without a fence, the next connection leads to a member, and every member accepts the token.
+func (s *Server) refuseLateLogins(streamCtx context.Context) grpc.UnaryServerInterceptor {
+	return func(ctx context.Context, request any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
+		response, err := next(ctx, request)
+
+		// The check comes last, because the streams may end while a password is hashed.
+		_, isLogin := request.(*etcdserverpb.AuthenticateRequest)
+		if isLogin && streamCtx.Err() != nil && s.IsFenced(false) {
+			return nil, filter.ErrStopping
+		}
+		return response, err
+	}
 }
 
 // keepAliveMethod is a stream in gRPC, but a single request in the JSON API. A JSON client must get its response:
