@@ -56,6 +56,9 @@ const (
 	AnnotationTargetStopped = GroupName + "/target-stopped"
 	// AnnotationMoveCommand on both EtcdClusters of a move is the command line that continues it. Messages quote it.
 	AnnotationMoveCommand = GroupName + "/move-command"
+	// AnnotationMovedTo is set by `kubectl quorate import` on the StatefulSet or EtcdCluster that it moves. Its value is JSON that names the
+	// new cluster, and has what an undo needs.
+	AnnotationMovedTo = GroupName + "/moved-to"
 	// AnnotationMovedFrom is set by `kubectl quorate import` on a cluster that has replaced a StatefulSet. It lists that StatefulSet and
 	// its Services, which the operator then watches. Remove it to end that.
 	AnnotationMovedFrom = GroupName + "/moved-from"

@@ -3,10 +3,13 @@
 package e2e
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -17,6 +20,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
 	"github.com/quorate/quorate/test/storeserver"
@@ -80,6 +84,57 @@ func TestMoveBetweenKubernetes(t *testing.T) {
 			keys.verify()
 		}
 	})
+}
+
+// TestMoveBack moves a cluster to another namespace, and back under its old name with the commands that its status and the plugin print.
+// Its clients keep their CA, although the old cluster would delete that with its volumes.
+func TestMoveBack(t *testing.T) {
+	t.Parallel()
+	home, away := &cluster{newNamespace(t), "demo"}, &cluster{newNamespace(t), "demo"}
+	home.create(newEtcdCluster(home.name, 1, func(o *v1alpha1.EtcdCluster) { o.Spec.Storage.WhenDeleted = v1alpha1.RetentionDelete }))
+	home.waitForReady()
+	before, ca := home.writeKeys("before", 10), home.clientSecret()["ca.crt"]
+
+	file := home.writeClusterFile(newEtcdCluster(home.name, 1))
+	t.Log(away.runPlugin("import", "--from", home.namespace.name+"/demo", "-f", file, "--yes"))
+	away.waitForReady()
+	moved := away.writeKeys("moved", 10)
+
+	target := away.namespace.name + "/demo"
+	stopped := home.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, string(reason.Hibernated), "EtcdCluster "+target, "To move back")
+	said := readMessage(stopped, v1alpha1.ConditionReady)
+	if slices.ContainsFunc(said.Advice, func(a advice.Advice) bool { return a.Name == advice.Wake.Name }) {
+		t.Errorf("the status advises waking: %s", said)
+	}
+	status, _ := home.pluginCommand(longContext(t), "status", home.name).CombinedOutput()
+	assertContains(t, string(status), "--from "+target)
+
+	followed := cure.Follow(t, advice.MoveBack).Reached(said)
+	command := strings.Replace(followed.Command(), "cluster.yaml", file, 1)
+	for _, step := range []string{" patch ", " delete "} {
+		refusal := strings.TrimSpace(home.runPrinted(fmt.Sprintf("%s 2>&1 && exit 1 || test $? = %d", command, exit.Usage)))
+		lastLine := refusal[strings.LastIndex(refusal, "\n")+1:]
+		assertContains(t, lastLine, step)
+		if step == " delete " { // A person is slower than the operator. A script would get the refusal of the admission policy.
+			home.waitFor("has released its CAs", checkVolumesReleased)
+		}
+		home.runPrinted(lastLine)
+	}
+	home.runPrinted(command)
+	followed.Cured(readyCondition(home.waitForReady()).Reason)
+
+	before.verifyWith(home.client())
+	moved.verifyWith(home.client())
+	if !bytes.Equal(ca, home.clientSecret()["ca.crt"]) {
+		t.Error("the cluster has come back with another CA")
+	}
+}
+
+func checkVolumesReleased(o *v1alpha1.EtcdCluster) error {
+	if o.Status.Record.VolumesOwned {
+		return errors.New("status.record.volumesOwned is true")
+	}
+	return nil
 }
 
 // moveCommand returns the command that moves the cluster. Both Kubernetes reach the address of its client Service.

@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/lib/access"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/movedto"
 	"github.com/quorate/quorate/internal/lib/names"
 )
 
@@ -48,6 +49,9 @@ func configKey(c *v1alpha1.EtcdCluster) string {
 func (a *Authenticator) newConnectFunc(c *v1alpha1.EtcdCluster) func(context.Context) (*keyspace.Client, error) {
 	return func(ctx context.Context) (*keyspace.Client, error) {
 		if ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady); ready != nil && ready.Reason == string(reason.Hibernated) {
+			if target, isMoved := movedto.Read(c); isMoved {
+				return nil, explorer.Errorf(explorer.CodeHibernated, "A move to %s has stopped %s, so no member is running.", target, c.Name)
+			}
 			return nil, explorer.Errorf(explorer.CodeHibernated,
 				"%[1]s is hibernated, so no member is running. Run `kubectl quorate -n %[2]s wake %[1]s` to start it.", c.Name, c.Namespace)
 		}

@@ -57,6 +57,9 @@ const (
 var (
 	ContinueMove = define("ContinueMove", "If the import no longer runs, continue the move", plugin("import {flags...}"))
 	UndoMove     = define("UndoMove", "To return to the old etcd, undo the move", plugin("import {flags...} --undo"), givesUp)
+	MoveBack     = define("MoveBack", "To move back under this name, write the manifest to cluster.yaml, and import the new cluster. "+
+		"If that is in another Kubernetes, add its context and --endpoints. The command first shows how to free the name",
+		plugin("import --from {target} -f cluster.yaml"), see("docs/move-namespace.md#move-back"))
 
 	ConfirmSourceStopped = define("ConfirmSourceStopped", "Only if the old etcd will never run again, set the annotation etcd.quorate.dev/source-stopped",
 		annotateCluster("source-stopped={value}"), givesUp)

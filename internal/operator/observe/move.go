@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/movedto"
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -23,6 +24,9 @@ func desiredMove(c *v1alpha1.EtcdCluster) state.Move {
 		TargetStopped: bounds.Truncate(c.Annotations[v1alpha1.AnnotationTargetStopped], 40),
 	}
 	move.Namespace, move.Arguments = parseMoveCommand(c.Annotations[v1alpha1.AnnotationMoveCommand])
+	if target, ok := movedto.Read(c); ok {
+		move.Target = state.MoveTarget{Description: target.String(), Reference: target.Namespace + "/" + target.Name, IsOpen: target.Open}
+	}
 	if from := resource.MoveSource(c); from != nil {
 		move.Fence = etcd.FenceOf(string(c.UID))
 		for _, id := range from.Replaces {

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/message"
+	"github.com/quorate/quorate/internal/lib/movedto"
 )
 
 // Outcome is the state of an EtcdUser, or of the authentication of a cluster. The zero value means that it is not known yet.
@@ -48,7 +49,7 @@ func CheckCluster(name string, c *v1alpha1.EtcdCluster) *Result {
 	case c.Spec.Paused:
 		return temporaryResult(waiting(reason.Paused, "EtcdCluster %q is paused, so Quorate changes no user.", name).advise(advice.Resume))
 	case c.Spec.Hibernated:
-		return resultForAll(waiting(reason.Hibernated, "EtcdCluster %q is hibernated.", name).advise(advice.Wake))
+		return resultForAll(clusterHibernated(c))
 	case c.Status.ClusterID == "":
 		return resultForAll(waiting(reason.ClusterUnavailable, "Waiting for EtcdCluster %q to form.", name))
 	default:
@@ -59,6 +60,13 @@ func CheckCluster(name string, c *v1alpha1.EtcdCluster) *Result {
 // IsActive reports whether a cluster has formed, and is neither paused, hibernated nor being deleted.
 func IsActive(c *v1alpha1.EtcdCluster) bool {
 	return c.Status.ClusterID != "" && !c.Spec.Paused && !c.Spec.Hibernated && c.DeletionTimestamp == nil
+}
+
+func clusterHibernated(c *v1alpha1.EtcdCluster) Outcome {
+	if target, isMoved := movedto.Read(c); isMoved {
+		return waiting(reason.Hibernated, "A move to %s has stopped EtcdCluster %q.", target, c.Name).advise(advice.ShowStatus)
+	}
+	return waiting(reason.Hibernated, "EtcdCluster %q is hibernated.", c.Name).advise(advice.Wake)
 }
 
 func authDisabled(cluster string) Outcome {

@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/movedto"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
 )
@@ -29,6 +30,9 @@ func UnpauseCommand(c *v1alpha1.EtcdCluster) string {
 
 // CheckActive returns an exit.Stalled error if the cluster is hibernated or paused.
 func CheckActive(c *v1alpha1.EtcdCluster) error {
+	if target, isMoved := movedto.Read(c); isMoved && c.Spec.Hibernated {
+		return exit.Errorf(exit.Stalled, "a move to %s has stopped %s, so no member is running. Run `kubectl quorate status %[2]s` for next steps", target, c.Name)
+	}
 	if c.Spec.Hibernated {
 		return exit.Errorf(exit.Stalled, "%s is hibernated, so no member is running. Run `kubectl quorate wake %s` to start it", c.Name, c.Name)
 	}

@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"fmt"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -9,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/movedto"
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
@@ -19,9 +21,10 @@ import (
 //   - a StatefulSet or Service with a name that the cluster needs, which would block an import while the source is fenced;
 //   - an unrelated PVC that a new member would mount, such as a volume of the import's source.
 func (s *Session) CheckNameAvailable(ctx context.Context, target *v1alpha1.EtcdCluster) error {
-	switch err := s.Get(ctx, client.ObjectKeyFromObject(target), &v1alpha1.EtcdCluster{}); {
+	existing := &v1alpha1.EtcdCluster{}
+	switch err := s.Get(ctx, client.ObjectKeyFromObject(target), existing); {
 	case err == nil:
-		return exit.UsageErrorf("EtcdCluster %s already exists, so nothing was done. Choose another name for the new cluster", target.Name)
+		return explainExistingCluster(existing)
 	case !apierrors.IsNotFound(err):
 		return err
 	}
@@ -56,4 +59,28 @@ func (s *Session) CheckNameAvailable(ctx context.Context, target *v1alpha1.EtcdC
 		}
 	}
 	return nil
+}
+
+// explainExistingCluster returns the error for a name that a cluster has. If that has moved away, the error's last line frees the name.
+func explainExistingCluster(c *v1alpha1.EtcdCluster) error {
+	target, isMoved := movedto.Read(c)
+	if !isMoved || !target.Open {
+		return exit.UsageErrorf("EtcdCluster %s already exists, so nothing was done. Choose another name for the new cluster", c.Name)
+	}
+
+	cause := fmt.Sprintf("EtcdCluster %s has moved to %s, but still has this name and its old data, so nothing was done.", c.Name, target)
+	kubectl := "kubectl -n " + c.Namespace // In the shell's default namespace, the same name may be that of the moved cluster.
+	object := "etcdcluster." + v1alpha1.GroupName + " " + c.Name
+
+	// This is a step of its own, because an admission policy refuses the deletion until the operator has released the CAs.
+	if c.Spec.Storage.WhenDeleted == v1alpha1.RetentionDelete {
+		return exit.UsageErrorf("%s Its CAs, which its clients trust, would be deleted with it. Keep them, and then repeat this command:\n"+
+			`  %s patch %s --type merge -p '{"spec":{"storage":{"whenDeleted":"Retain"}}}'`+"\n", cause, kubectl, object)
+	}
+
+	// The foreground deletion waits for the StatefulSet and the Services, whose names the new cluster needs. It also ends the protection of the PVCs.
+	return exit.UsageErrorf("%s If the moved cluster has your data, free the name, and then repeat this command. "+
+		"This deletes the old EtcdCluster and its data. Its CAs, EtcdUsers, schedules and backups stay:\n"+
+		"  %s delete %s --cascade=foreground && %s delete pvc -l %s=%s\n",
+		cause, kubectl, object, kubectl, v1alpha1.LabelCluster, c.Name)
 }

@@ -58,6 +58,8 @@ func (o Observation) planSave() Decision {
 	case o.ReplacedByRestore != "":
 		return fail(reason.DataReplaced, message.Newf("Nothing was saved, because EtcdRestore %q replaced the data of EtcdCluster %q while this backup waited. "+
 			"The earlier data is on the old PVCs for as long as that restore keeps them", o.ReplacedByRestore, c.Name).Advise(o.fill(advice.MakeNewBackup)))
+	case c.MovedAway:
+		return waitWithWarning(reason.ClusterNotReady, message.Newf("A move to another cluster has stopped EtcdCluster %q", c.Name).Advise(advice.ShowStatus))
 	case c.Hibernated:
 		return waitWithWarning(reason.ClusterNotReady, message.Newf("EtcdCluster %q is hibernated. The backup is made once it wakes", c.Name).Advise(advice.Wake))
 	case !c.Formed:

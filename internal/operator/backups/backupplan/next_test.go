@@ -107,6 +107,8 @@ func (o *Observation) applyInput(key, value string) (err error) {
 		o.Schedule = "daily"
 	case "fenced":
 		o.Cluster.Fenced = true
+	case "moved":
+		o.Cluster.Hibernated, o.Cluster.MovedAway = true, true
 	case "hibernated":
 		o.Cluster.Hibernated = true
 	case "replaced":

@@ -119,6 +119,8 @@ type Cluster struct {
 	// QuorumUnknown is true if the operator cannot reach the members.
 	QuorumUnknown bool
 	Hibernated    bool
+	// MovedAway is true if the cluster is the source of a move that has stopped it. Waking it would not end that.
+	MovedAway bool
 	// Fenced is true while a move has stopped the writes. A backup would compete with those of the other side.
 	Fenced bool
 	// AwaitsCheck is true while a cold start keeps all clients out.

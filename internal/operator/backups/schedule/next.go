@@ -57,6 +57,10 @@ func (o Observation) reportPause() Decision {
 		if p := o.TemplateProblem; p != nil { // A disaster would need the store and its keys.
 			return reportNotScheduled(p.Reason, p.Message.Note("Until that is fixed, the backups may be unusable"))
 		}
+		if o.Cluster.MovedAway {
+			return reportNotScheduled(reason.ClusterNotReady,
+				message.Newf("A move to another cluster has stopped EtcdCluster %q", cluster).Advise(advice.ShowStatus))
+		}
 		return reportNotScheduled(reason.ClusterNotReady,
 			message.Newf("EtcdCluster %q is hibernated. Backups are made once it wakes", cluster).Advise(advice.Wake))
 	case summary.NoStore:

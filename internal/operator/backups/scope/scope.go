@@ -83,7 +83,7 @@ func (sc *Scope) summarizeSchedule() {
 	sc.Summary = summary.Schedule{
 		Deleting: s.DeletionTimestamp != nil, Timing: TimingOf(s, slots), SpecError: specError, Created: s.CreationTimestamp.Time,
 		Cluster: summary.Cluster{
-			Name: c.Name, Found: c.Found, Formed: c.Formed, Hibernated: c.Hibernated, Fenced: c.Fenced, HasFinding: c.HasFinding,
+			Name: c.Name, Found: c.Found, Formed: c.Formed, Hibernated: c.Hibernated, MovedAway: c.MovedAway, Fenced: c.Fenced, HasFinding: c.HasFinding,
 			Restored:    cluster != nil && cluster.Status.Record.Restore != nil,
 			IsUnchecked: cluster != nil && cluster.Status.Record.DataCheck != "" && !c.HasFinding,
 		},

@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/external"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/diagnosis"
+	"github.com/quorate/quorate/internal/lib/movedto"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -79,6 +80,7 @@ func summarizeCluster(name string, c *v1alpha1.EtcdCluster) backupplan.Cluster {
 		return out
 	}
 	out.Found, out.Formed, out.Hibernated, out.Fenced = true, c.Status.ClusterID != "", c.Spec.Hibernated, c.Status.Record.Fence != ""
+	_, out.MovedAway = movedto.Read(c)
 	out.AwaitsCheck, out.HasFinding = c.Status.Record.DataCheck == v1alpha1.DataCheckPending, c.Status.Record.DataCheck == v1alpha1.DataCheckFailed
 	if quorum := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable); quorum != nil {
 		out.HasQuorum, out.QuorumUnknown = quorum.Status == metav1.ConditionTrue, quorum.Status == metav1.ConditionUnknown

@@ -95,6 +95,8 @@ type Cluster struct {
 	// Formed is true if the cluster has been bootstrapped.
 	Formed     bool
 	Hibernated bool
+	// MovedAway is true if the cluster is the source of a move that has stopped it. Waking it would not end that.
+	MovedAway bool
 	// Fenced is true while a move to or from the cluster has stopped its writes.
 	Fenced bool
 	// HasFinding is true if a cold start has found that the data may not be the newest. IsUnchecked is true until that is known.

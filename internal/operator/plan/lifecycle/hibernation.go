@@ -47,11 +47,13 @@ func HibernateOrWake(c *state.Cluster) *decision.Decision {
 
 	m := message.New("All pods are stopped, because spec.hibernated is true. Volumes and certificates are kept", advice.Wake).Join(archiveEnd)
 	switch record := c.Record.Restore; {
+	case isStoppedByMove(c) && !slices.ContainsFunc(c.Members, state.HasPVC):
+		m = message.New(describeMoveAway(c)+" has stopped all pods. All PVCs were deleted", movedAwayAdvice(c)...)
+	case isStoppedByMove(c):
+		m = message.New(describeMoveAway(c)+" has stopped all pods. Volumes and certificates are kept", movedAwayAdvice(c)...)
 	case c.WasFormed() && !slices.ContainsFunc(c.Members, state.HasPVC):
 		m = message.New("All pods are stopped, and all PVCs were deleted. Unless you still have the volumes, the cluster needs a restore after it wakes",
 			advice.ReturnVolume, advice.Wake)
-	case c.WasFormed() && c.Fence() != c.OwnFence() && c.Fence() != 0:
-		m = message.New("A move to another cluster has stopped all pods. Volumes and certificates are kept", movedAwayAdvice(c)...)
 	case c.WasFormed():
 	case record.InProgress():
 		m = message.Newf("No pod runs, and EtcdRestore %q is not complete. The former data is kept", record.Name).Advise(advice.Wake)

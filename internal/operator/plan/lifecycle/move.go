@@ -70,7 +70,7 @@ func HoldFencedCluster(c *state.Cluster) *decision.Decision {
 	case c.IsOtherSideStopped(fence):
 		return decision.Act(action.DisarmCorrupt{ID: etcd.MemberID(fence)}, reason.Moving, "The other side of the move has stopped. Accepting writes.")
 	}
-	return decision.Blocked(reason.MovedAway, "A move to another cluster has stopped the writes of this one", movedAwayAdvice(c)...)
+	return decision.Blocked(reason.MovedAway, describeMoveAway(c)+" has stopped the writes of this one", movedAwayAdvice(c)...)
 }
 
 // CheckFenceNotRequired blocks a restore or a recovery while the other side of a move may run. Restored data has no fence, and a
@@ -94,10 +94,34 @@ func CheckFenceNotRequired(c *state.Cluster) *decision.Decision {
 
 // movedAwayAdvice is the next step for the source of a move. The plugin removes its command when the move is complete.
 func movedAwayAdvice(c *state.Cluster) []advice.Advice {
-	if len(c.Move.Arguments) == 0 {
+	switch target := c.Move.Target; {
+	case len(c.Move.Arguments) > 0:
+		return moveAdvice(c)
+	case target.IsOpen:
+		return []advice.Advice{advice.UseNewCluster, advice.MoveBack.With("target", target.Reference)}
+	default:
 		return []advice.Advice{advice.UseNewCluster}
 	}
-	return moveAdvice(c)
+}
+
+// describeMoveAway returns the subject of a sentence about the move whose source is this cluster.
+func describeMoveAway(c *state.Cluster) string {
+	return "A move to " + cmp.Or(c.Move.Target.Description, "another cluster")
+}
+
+// isStoppedByMove reports whether a hibernated cluster is the source of a move. The plugin may have stopped the members before
+// the operator saw their fence, so the annotation counts too.
+func isStoppedByMove(c *state.Cluster) bool {
+	hasForeignFence := c.Fence() != 0 && c.Fence() != c.OwnFence()
+	return c.WasFormed() && (hasForeignFence || c.Move.Target != state.MoveTarget{})
+}
+
+// BlockUntilAwake blocks a restore or a recovery of a hibernated cluster. Waking does not help the source of a move, which keeps its fence.
+func BlockUntilAwake(c *state.Cluster, r reason.Reason, cause string) *decision.Decision {
+	if isStoppedByMove(c) {
+		return decision.Blocked(reason.MoveFenced, describeMoveAway(c)+" has stopped this cluster, so it cannot be restored", movedAwayAdvice(c)...)
+	}
+	return decision.Blocked(r, cause, advice.Wake)
 }
 
 func openMovedCluster(c *state.Cluster) *decision.Decision {

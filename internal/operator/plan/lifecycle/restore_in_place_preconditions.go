@@ -21,7 +21,7 @@ func CheckRestoreCanBegin(c *state.Cluster, request *state.RestoreRequest) *deci
 	case fenced != nil:
 		return fenced
 	case c.Hibernated:
-		return decision.Blocked(reason.Hibernated, "The cluster is hibernated. The restore begins when it wakes", advice.Wake)
+		return BlockUntilAwake(c, reason.Hibernated, "The cluster is hibernated. The restore begins when it wakes")
 	case c.TimelineToReplace() == 0:
 		return AwaitFirstTimeline()
 	case mayHaveUnreadData(c):

@@ -25,7 +25,7 @@ func checkRecoveryPreconditions(c *state.Cluster, survey memberSurvey, restoreNa
 	voters := list.Filter(survey.membersWithData, state.Member.IsVoter)
 	switch {
 	case c.Hibernated:
-		return decision.Blocked(reason.QuorumLost, "The cluster is hibernated, so no member can be asked for its data", advice.Wake)
+		return lifecycle.BlockUntilAwake(c, reason.QuorumLost, "The cluster is hibernated, so no member can be asked for its data")
 	case len(survey.undetermined) > 0 || len(survey.unknownMembers) > 0:
 		return reportUndeterminedMembers(c, survey, restoreName)
 	case len(withoutList) > 0:

@@ -139,6 +139,12 @@ func (s *Story) moveKeywords() keywords {
 		"away":          &o.away,   // the cluster is the source of a move, and has its fence
 		"missed":        &o.missed, // this member of the source has not received the fence
 		"targetStopped": &s.desired.Move.TargetStopped,
+		"to": func(reference string) { // the annotation moved-to; an empty value removes it
+			if s.desired.Move.Target = (state.MoveTarget{}); reference != "" {
+				s.desired.Move.Target = state.MoveTarget{Description: "EtcdCluster " + reference, Reference: reference}
+			}
+		},
+		"open": &s.desired.Move.Target.IsOpen,
 		"sourceStopped": func(value string) { // the annotation; an empty value removes it
 			isRight := value == ownFence.String()+"/1"
 			if m.step, m.wrongAnnotation = min(m.step, moveCopied), value != "" && !isRight; isRight {

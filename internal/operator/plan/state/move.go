@@ -22,6 +22,16 @@ type Move struct {
 	// Namespace and Arguments are those of the import command that continues the move. Arguments is empty if that is unknown.
 	Namespace string
 	Arguments []string
+	// Target is the cluster to which this one moves, or has moved. It is zero unless a move has stopped this cluster.
+	Target MoveTarget
+}
+
+// MoveTarget is the cluster that the annotation etcd.quorate.dev/moved-to names.
+type MoveTarget struct {
+	// Description names the cluster and its API server in a message. Reference is NAMESPACE/NAME.
+	Description, Reference string
+	// IsOpen is true once the target may have accepted writes, so that the move cannot be undone.
+	IsOpen bool
 }
 
 // MovePhase mirrors v1alpha1.MovePhase.
