@@ -28,7 +28,7 @@ var (
 // applicationReport is what the command application of test/e2e/client has seen.
 type applicationReport struct {
 	LostWrites, LostEvents int
-	WatchError             string
+	WatchErrors            []string
 	LockLost, TwoOwners    bool
 	WriteGap, ReadGap      time.Duration
 }
@@ -133,7 +133,7 @@ func (b *bench) printMove(report applicationReport, pluginOutput []byte) error {
 		ratioGoal = atLeast(0.67)
 	}
 	printResult("move.pause.estimate.ratio", ratio, "ratio", ratioGoal)
-	if report.LostWrites+report.LostEvents > 0 || report.WatchError != "" || report.LockLost || report.TwoOwners {
+	if report.LostWrites+report.LostEvents > 0 || len(report.WatchErrors) > 0 || report.LockLost || report.TwoOwners {
 		return fmt.Errorf("the client did not continue: %+v", report)
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/internal/plugin/exit"
 )
 
 // importerRole has the permissions that docs/kubectl-quorate.md lists for import --external.
@@ -49,7 +50,7 @@ func TestMoveExternal(t *testing.T) {
 		o.Spec.StoreName, o.Spec.Bootstrap = pvcStore, &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{}, IfNoBackup: v1alpha1.NoBackupStartEmpty}
 	}))
 	command := []string{"import", "--external", "old", "-f", file, "--yes", "--as=importer"}
-	assertContains(t, c.runPlugin(command...), "--source-stopped")
+	assertContains(t, c.runPluginWithExitCode(exit.Stalled, command...), "--source-stopped")
 	c.waitForMovePhase(v1alpha1.MoveFenced)
 	ns.assertFenced("the source", source)
 	ns.assertFenced("the target", ns.login(ns.portForward(c.memberName(0), clientPort), nil, rootUser))

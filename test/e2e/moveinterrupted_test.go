@@ -145,7 +145,8 @@ func (m *interruptedMove) testUndo() {
 	m.assertFenced("the target", m.login(m.portForward(m.memberName(0), clientPort), nil, rootUser))
 	m.t.Log(m.runPlugin(m.command("--undo")...))
 	m.assertUndone()
-	// The lock's owner gives up if no etcd answers for its TTL. A client that logs in to the target as it stops takes that token to the source.
+	// The lock's owner gives up if no etcd answers for its TTL.
+	// A login just before the target stops can still end a watch, as at a restart of plain etcd: see TestRestartEndsWatchAfterLogin.
 	m.app.verify("invalid auth token")
 }
 

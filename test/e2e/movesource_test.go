@@ -85,6 +85,17 @@ func (c *cluster) killPluginWhen(description string, check func(context.Context)
 	}
 }
 
+// runPluginWithExitCode returns the output of a plugin command that must exit with this code.
+func (c *cluster) runPluginWithExitCode(code int, args ...string) string {
+	c.t.Helper()
+	cmd := c.pluginCommand(longContext(c.t), args...)
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != code {
+		c.t.Fatalf("kubectl quorate %s: %v, want the exit code %d\n%s", strings.Join(args, " "), err, code, out)
+	}
+	return string(out)
+}
+
 // checkHasAlarm returns a check that succeeds once the etcd has an alarm.
 func checkHasAlarm(etcd *clientv3.Client) func(context.Context) error {
 	return func(ctx context.Context) error {
@@ -167,7 +178,7 @@ func (a *applicationPod) waitForWrites() {
 }
 
 // verify stops the application once it writes again. It checks that no write or event is lost, and that the lock never had two owners.
-// The watch may have ended with one of allowedWatchErrors.
+// The watch may have ended with one of allowedWatchErrors. The application has then reopened it, and must still have every event.
 func (a *applicationPod) verify(allowedWatchErrors ...string) (hasKeptLock bool) {
 	a.t.Helper()
 	a.waitForWrites()
@@ -175,7 +186,7 @@ func (a *applicationPod) verify(allowedWatchErrors ...string) (hasKeptLock bool)
 	must(a.t, err)
 	var report struct {
 		Acked, LostWrites, LostEvents int
-		WatchError                    string
+		WatchErrors                   []string
 		LockLost, TwoOwners           bool
 		WriteGap, ReadGap             time.Duration
 		Errors                        map[string]int
@@ -185,9 +196,11 @@ func (a *applicationPod) verify(allowedWatchErrors ...string) (hasKeptLock bool)
 	if report.LostWrites > 0 || report.TwoOwners {
 		promise.Broken(a.t, "%d of %d acknowledged writes are lost; the lock had two owners: %t", report.LostWrites, report.Acked, report.TwoOwners)
 	}
-	isAllowed := slices.ContainsFunc(allowedWatchErrors, func(text string) bool { return strings.Contains(report.WatchError, text) })
-	if !isAllowed && (report.LostEvents > 0 || report.WatchError != "") {
-		a.t.Errorf("the watch lacks %d events, and reports %q", report.LostEvents, report.WatchError)
+	unexpected := slices.DeleteFunc(report.WatchErrors, func(reported string) bool {
+		return slices.ContainsFunc(allowedWatchErrors, func(allowed string) bool { return strings.Contains(reported, allowed) })
+	})
+	if report.LostEvents > 0 || len(unexpected) > 0 {
+		a.t.Errorf("the watch lacks %d events, and reports %q", report.LostEvents, unexpected)
 	}
 	return !report.LockLost
 }

@@ -37,7 +37,8 @@ type applicationReport struct {
 	Acked int
 	// LostWrites and LostEvents count acknowledged writes that etcd does not have at their revision, or that the watch has not delivered.
 	LostWrites, LostEvents int
-	WatchError             string
+	// WatchErrors has an entry for each watch that has ended, and for each repeated event.
+	WatchErrors []string
 	// LockLost means that the owner has given the lock up. TwoOwners means that a rival has acquired it before that.
 	LockLost, TwoOwners bool
 	// WriteGap and ReadGap are the longest times between two successes.
@@ -131,21 +132,29 @@ func (a *application) read(ctx context.Context, _ int) error {
 	return err
 }
 
-// watch follows one watch, and never opens another.
+// watch records why a watch ends. It then opens another after the last event, so that lost events are still counted.
+// The pause lets clientv3 close the gRPC stream, whose token may be invalid.
 func (a *application) watch(ctx context.Context, revision int64) {
-	err := errors.New("the watch was closed")
-	for response := range a.client.Watch(ctx, writtenPrefix, clientv3.WithPrefix(), clientv3.WithRev(revision)) {
-		err = errors.Join(err, response.Err())
-		a.update(func() {
+	for isRunning := true; isRunning; isRunning = sleep(ctx, time.Second) {
+		err := errors.New("the watch was closed")
+		for response := range a.client.Watch(ctx, writtenPrefix, clientv3.WithPrefix(), clientv3.WithRev(revision)) {
+			err = errors.Join(err, response.Err())
 			for _, event := range response.Events {
-				if _, isRepeated := a.seen[string(event.Kv.Key)]; isRepeated {
-					a.report.WatchError = "it has repeated " + string(event.Kv.Key)
-				}
-				a.seen[string(event.Kv.Key)] = event.Kv.ModRevision
+				a.recordEvent(string(event.Kv.Key), event.Kv.ModRevision)
+				revision = event.Kv.ModRevision + 1
 			}
-		})
+		}
+		a.update(func() { a.report.WatchErrors = append(a.report.WatchErrors, err.Error()) })
 	}
-	a.update(func() { a.report.WatchError = err.Error() })
+}
+
+func (a *application) recordEvent(key string, revision int64) {
+	a.update(func() {
+		if _, isRepeated := a.seen[key]; isRepeated {
+			a.report.WatchErrors = append(a.report.WatchErrors, "it has repeated "+key)
+		}
+		a.seen[key] = revision
+	})
 }
 
 // competeForLock is the rival of the lock's owner. It connects anew for each attempt, like a pod that has just started.
