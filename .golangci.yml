@@ -334,9 +334,20 @@ linters:
             - {pkg: github.com/quorate/quorate/internal/operator, desc: "the plugin is not the operator"}
             - {pkg: github.com/quorate/quorate/internal/plugin/plugintest, desc: "only tests use the fake session"}
         plugin-commands:
-          files: ["**/internal/plugin/*/**", "!$test"]
+          files: ["**/internal/plugin/*/**", "!**/internal/plugin/commands/importer/**", "!$test"]
           deny:
             - {pkg: github.com/quorate/quorate/internal/plugin/commands, desc: "only the root command imports commands"}
+        importer:
+          files: ["**/internal/plugin/commands/importer/**", "!$test"]
+          list-mode: lax
+          allow: [github.com/quorate/quorate/internal/plugin/commands/importer/]
+          deny:
+            - {pkg: github.com/quorate/quorate/internal/plugin/commands, desc: "only the root command imports commands"}
+        # No package of the standard library is allowed, so the plan of a move has neither a client nor a clock.
+        moveplan:
+          list-mode: strict
+          files: ["**/internal/plugin/commands/importer/moveplan/*.go", "!$test"]
+          allow: [github.com/quorate/quorate/internal/lib/etcd$]
         explorer:
           files: ["**/*.go", "!**/internal/explorer/**/*.go", "!**/internal/explorer/*.go", "!**/cmd/explorer/*.go", "!**/internal/plugin/**", "!**/cmd/kubectl-quorate/*.go", "!**/test/**/*.go", "!**/hack/pagetypes/*.go", "!$test"]
           deny:

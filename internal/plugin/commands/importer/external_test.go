@@ -32,9 +32,12 @@ func TestMoveExternal(t *testing.T) {
 		}
 	}
 	for range 2 {
-		f.must(f.run(importExternal))
+		plugintest.RequireExitCode(t, f.run(importExternal), exit.Stalled, "writes stay paused")
 		f.requireOutput("Lead the applications to http://demo-client.prod.svc:2379", "-f - --source-stopped To go back", undoExternal)
 		f.requireWritable(false)
+	}
+	for _, flag := range []string{" --prepare", " --dry-run"} {
+		f.must(f.run(importExternal + flag))
 	}
 	if c := get[v1alpha1.EtcdCluster](f, "demo"); f.wasOpened || c.Spec.Storage.WhenDeleted != "" {
 		t.Errorf("the target is %+v", c)
@@ -90,7 +93,7 @@ func TestExternalTLS(t *testing.T) {
 	t.Parallel()
 	f, certificates := newTLSFixture(t)
 	maps.Copy(f.secret.Data, certificates.Secrets[pki.ClientTLS])
-	f.must(f.run(importExternal))
+	plugintest.RequireExitCode(t, f.run(importExternal), exit.Stalled, "writes stay paused")
 	f.requireOutput("ALL clients, because they do not trust")
 	f.must(f.run("--external old --undo --yes"))
 	f.requireRestored()
@@ -114,9 +117,9 @@ func TestExternalLostConnection(t *testing.T) {
 			return nil
 		}
 	})
-	plugintest.RequireExitCode(t, f.run(importExternal), exit.Failed, "may still refuse writes", undoExternal)
+	plugintest.RequireExitCode(t, f.run(importExternal), exit.Stalled, "may still refuse writes", undoExternal)
 	get[corev1.PersistentVolumeClaim](f, "data-demo-0")
-	plugintest.RequireExitCode(t, f.run("--external old --undo --yes --image any"), exit.Failed, "no Job can start", "--image any -f FILE")
+	plugintest.RequireExitCode(t, f.run("--external old --undo --yes --image any"), exit.Stalled, "no Job can start", "--image any -f FILE")
 	f.onWrite, f.onStatus = nil, nil
 	f.must(f.run(importExternal + " --undo"))
 	f.requireRestored()

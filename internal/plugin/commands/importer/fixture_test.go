@@ -39,6 +39,8 @@ import (
 	"github.com/quorate/quorate/internal/backup/transfer"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/plugin/commands/importer/annotation"
+	"github.com/quorate/quorate/internal/plugin/commands/importer/source"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -129,6 +131,12 @@ func newTLSFixture(t *testing.T) (*fixture, realetcd.Certificates) {
 }
 
 func named(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: "prod", Name: name} }
+
+func newService(name string, publishesNotReady bool) *corev1.Service {
+	return &corev1.Service{
+		ObjectMeta: named(name), Spec: corev1.ServiceSpec{Selector: map[string]string{"app": "etcd"}, PublishNotReadyAddresses: publishesNotReady},
+	}
+}
 
 // resetKubernetes creates the objects of a Bitnami release named old.
 func (f *fixture) resetKubernetes() {
@@ -231,7 +239,7 @@ func (f *fixture) connect(config clientv3.Config) {
 func (f *fixture) enableAuth() {
 	realetcd.EnableAuthWithReader(f.T, f.etcd, "reader", "/")
 	password := []byte(realetcd.Password)
-	f.secret.Data["username"], f.secret.Data["password"], f.secret.Data[bitnamiPasswordKey] = []byte("root"), password, password
+	f.secret.Data["username"], f.secret.Data["password"], f.secret.Data[source.BitnamiPasswordKey] = []byte("root"), password, password
 	f.connect(clientv3.Config{Endpoints: f.etcd.Endpoints(), Username: "root", Password: realetcd.Password, Logger: zap.NewNop()})
 }
 
@@ -268,7 +276,7 @@ func (f *fixture) interceptors() interceptor.Funcs {
 			})
 		},
 		Update: func(ctx context.Context, api client.WithWatch, o client.Object, options ...client.UpdateOption) error {
-			return write(o, false, func() error { return api.Update(ctx, o, options...) })
+			return write(o, slices.Contains(options, client.UpdateOption(client.DryRunAll)), func() error { return api.Update(ctx, o, options...) })
 		},
 		Patch: func(ctx context.Context, api client.WithWatch, o client.Object, patch client.Patch, options ...client.PatchOption) error {
 			return write(o, false, func() error { return api.Patch(ctx, o, patch, options...) })
@@ -360,7 +368,7 @@ func (f *fixture) advanceMove(c *v1alpha1.EtcdCluster) (*v1alpha1.MoveStatus, v1
 }
 
 func (f *fixture) requireSourceStopped(target *v1alpha1.EtcdCluster) {
-	pod := map[string]string{"old": "old-0", "staging/old": "staging/old-0"}[readAnnotation[record](target, annotationRecord).Source]
+	pod := map[string]string{"old": "old-0", "staging/old": "staging/old-0"}[decodeRecord(target).Source]
 	if pod != "" && f.find(pod, &corev1.Pod{}) || f.find("staging/archiver", &corev1.Pod{}) {
 		f.Error("the target opens while a pod of the source exists")
 	}
@@ -450,7 +458,7 @@ func (f *fixture) runUntil(args string, isLast func(o client.Object) bool) error
 func (f *fixture) runUntilStopped(args string) {
 	f.Helper()
 	err := f.runUntil(args, func(o client.Object) bool {
-		return readAnnotation[claim](o, annotationClaim).Open || o.GetAnnotations()[v1alpha1.AnnotationSourceStopped] != ""
+		return annotation.Read[source.Claim](o, v1alpha1.AnnotationMovedTo).Open || o.GetAnnotations()[v1alpha1.AnnotationSourceStopped] != ""
 	})
 	if !errors.Is(err, errKilled) {
 		f.Fatalf("the command has ended: %v", err)
@@ -474,7 +482,7 @@ func (f *fixture) requireOutput(parts ...string) {
 // requireWritable repeats a write that an election interrupts.
 func (f *fixture) requireWritable(want bool) {
 	f.Helper()
-	err := (&oldEtcd{}).retry(f.Context(), func() error { _, err := f.etcd.Put(f.Context(), "key", "value"); return err })
+	err := session.Retrier{}.Do(f.Context(), "", func() error { _, err := f.etcd.Put(f.Context(), "key", "value"); return err })
 	if want && err != nil || !want && !errors.Is(err, rpctypes.ErrCorrupt) {
 		f.Fatalf("the source should be writable: %t, and a write returns %v", want, err)
 	}

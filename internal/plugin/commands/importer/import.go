@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/commands/importer/source"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -20,7 +21,7 @@ type importOptions struct {
 	// Exactly one of statefulSet, secret and from names the source.
 	statefulSet, secret, from string
 	endpoints                 []string
-	credentials               credentialOptions
+	credentials               source.Credentials
 	image                     string
 
 	into, file string
@@ -30,8 +31,8 @@ type importOptions struct {
 	prepare, undo, sourceStopped, printOldNames bool
 	pauseLimit, timeout                         time.Duration
 	confirmation                                session.ConfirmOptions
-	// command is the command line that continues this import.
-	command string
+	// command is the command line that continues this import, and undoCommand the one that goes back.
+	command, undoCommand string
 }
 
 // NewCommand returns the command `kubectl quorate import`.
@@ -55,7 +56,8 @@ func newCommand() (*cobra.Command, *importOptions) {
 
 The command creates the cluster, rehearses the copy, shows the expected pause of writes, and asks. Then it stops the
 writes of the old etcd, copies it again, stops it, and lets the new cluster accept writes. Reads continue. If the
-command is killed, repeat it to continue, or add --undo to return to the old etcd.
+command is killed, repeat it to continue, or add --undo to return to the old etcd. If it ends while writes are paused,
+its exit code is 3.
 
 STATEFULSET is an etcd in this namespace. Its Services will lead to the new cluster, and its volumes are kept. The root
 password is read from the Secret of the Bitnami chart, or from --etcd-password-secret. If Helm or another tool later
@@ -72,7 +74,11 @@ username and password. You redirect the applications and stop that etcd when the
   kubectl quorate import --from staging/demo -f cluster.yaml`,
 		Args: session.MaxArgs(1),
 	}, &importOptions{}
-	flags := cmd.Flags()
+	o.addFlags(cmd.Flags())
+	return cmd, o
+}
+
+func (o *importOptions) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&o.into, "into", "", "name of the new cluster, which will resemble the StatefulSet")
 	flags.StringVarP(&o.file, "filename", "f", "", "file with the new EtcdCluster, or - for stdin")
 	flags.StringVar(&o.secret, "external", "", "`SECRET` with the endpoints and credentials of the old etcd")
@@ -88,9 +94,12 @@ username and password. You redirect the applications and stop that etcd when the
 	flags.StringToStringVar(&o.metadata.Labels, "labels", nil, "with --into: labels for all new objects, such as team=a,tier=db")
 	flags.StringToStringVar(&o.metadata.Annotations, "annotations", nil, "with --into: annotations for all new objects")
 	flags.Int64Var(&o.userID, "run-as-user", 0, "with --into: user ID of all new pods; defaults to 65532, unless the platform assigned that of the old etcd")
-	o.credentials.addFlags(flags)
+	// This shadows the global flag, for its default.
+	flags.StringVar(&o.credentials.User, "etcd-user", "root", "user in the old etcd; must have the root role")
+	flags.StringVar(&o.credentials.PasswordSecret, "etcd-password-secret", "", "Secret with the password of that user, as NAME/KEY")
+	flags.StringVar(&o.credentials.TLSSecret, "tls-secret", "",
+		"if the old etcd uses TLS: Secret with ca.crt, plus tls.crt and tls.key if it requires client certificates")
 	o.confirmation.AddFlags(flags)
-	return cmd, o
 }
 
 func runImport(ctx context.Context, sess *session.Session, cmd *cobra.Command, o *importOptions, args []string) (err error) {
@@ -103,8 +112,17 @@ func runImport(ctx context.Context, sess *session.Session, cmd *cobra.Command, o
 		return err
 	}
 	o.command = formatCommand(args, cmd.LocalFlags())
-	m := &move{sess: sess, options: *o}
-	defer m.close(ctx)
+	o.undoCommand = o.command + " --undo"
+
+	m, err := load(ctx, sess, *o)
+	if err != nil {
+		return err
+	}
+	defer m.source.Close(ctx)
+
+	if o.printOldNames {
+		return narrator{m}.printOldNames(ctx)
+	}
 	return m.run(ctx)
 }
 
@@ -125,7 +143,7 @@ func (o *importOptions) validate(flags *pflag.FlagSet) error {
 	}{
 		{o.file == "", "-f FILE describes the new cluster", []string{"labels", "annotations", "run-as-user"}},
 		{o.secret == "", "the Secret of --external has the credentials", []string{"etcd-user", "etcd-password-secret", "tls-secret"}},
-		{o.from == "" || o.credentials.passwordSecret != "", "name an EtcdUser's Secret with --tls-secret, or add --etcd-password-secret", []string{"etcd-user"}},
+		{o.from == "" || o.credentials.PasswordSecret != "", "name an EtcdUser's Secret with --tls-secret, or add --etcd-password-secret", []string{"etcd-user"}},
 		{o.secret != "", "it needs --external", []string{"image"}},
 		{o.from != "", "it needs --from", []string{"endpoints"}},
 	} {

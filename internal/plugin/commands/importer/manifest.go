@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -19,11 +18,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/lib/etcdsettings"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/lib/podsettings"
-	"github.com/quorate/quorate/internal/lib/units"
+	"github.com/quorate/quorate/internal/plugin/commands/importer/annotation"
+	"github.com/quorate/quorate/internal/plugin/commands/importer/source"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
@@ -38,6 +35,7 @@ func readCluster(sess *session.Session, file string) (*v1alpha1.EtcdCluster, err
 		}
 		in = bytes.NewReader(text)
 	}
+
 	var clusters []json.RawMessage
 	for decoder := yaml.NewYAMLToJSONDecoder(in); ; {
 		var document json.RawMessage
@@ -53,6 +51,7 @@ func readCluster(sess *session.Session, file string) (*v1alpha1.EtcdCluster, err
 	if len(clusters) != 1 {
 		return nil, fmt.Errorf("it has %d EtcdClusters, and must have one", len(clusters))
 	}
+
 	c, strict := &v1alpha1.EtcdCluster{}, json.NewDecoder(bytes.NewReader(clusters[0]))
 	strict.DisallowUnknownFields()
 	switch err := strict.Decode(c); {
@@ -63,69 +62,71 @@ func readCluster(sess *session.Session, file string) (*v1alpha1.EtcdCluster, err
 	case c.Spec.Paused || c.Spec.Hibernated:
 		return nil, errors.New("its EtcdCluster would not start. Remove spec.paused and spec.hibernated")
 	}
+
+	// A cluster that was exported for its way back has the annotations of the earlier move.
+	for _, key := range []string{
+		annotationRecord, v1alpha1.AnnotationMovedTo, v1alpha1.AnnotationMoveCommand, v1alpha1.AnnotationSourceStopped, v1alpha1.AnnotationTargetStopped,
+	} {
+		delete(c.Annotations, key)
+	}
 	c.ObjectMeta = metav1.ObjectMeta{Namespace: sess.Namespace, Name: c.Name, Labels: c.Labels, Annotations: c.Annotations}
 	return c, nil
 }
 
-// planTarget returns the new cluster as it is created, or an error if the move could not succeed.
-func (m *move) planTarget(ctx context.Context) (_ *v1alpha1.EtcdCluster, err error) {
-	if m.workload != nil {
-		err = m.checkWorkload()
-	} else {
-		err = m.checkExternal(ctx)
+// planTarget builds the new cluster as it is created, or returns an error if the move could not succeed.
+func (m *move) planTarget(ctx context.Context) error {
+	if err := m.source.Check(ctx); err != nil {
+		return err
 	}
-	if err == nil && m.options.into != "" {
-		m.manifest, err = m.buildCluster(ctx)
-	}
+	manifest, err := m.buildManifest(ctx)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	if err := m.sess.CheckNameAvailable(ctx, m.manifest); err != nil {
-		return nil, err
+	m.target.Manifest = manifest
+
+	if err := m.sess.CheckNameAvailable(ctx, manifest); err != nil {
+		return err
 	}
 	if err := m.checkSource(ctx); err != nil {
-		return nil, err
+		return err
 	}
-	if problem := m.old.findMismatch(m.manifest.Spec); problem != "" {
-		return nil, exit.UsageErrorf("%s Nothing was done", problem)
+	if problem := m.source.Etcd().FindMismatch(manifest.Spec); problem != "" {
+		return exit.UsageErrorf("%s Nothing was done", problem)
 	}
-	m.admitOldClients(&m.manifest.Spec.TLS)
-	if err := m.keepNetworkIsolation(ctx); err != nil {
-		return nil, err
+
+	if err := m.source.AdaptManifest(ctx, m.options.confirmation.DryRun); err != nil {
+		return err
 	}
-	target, err := m.addMove(ctx, m.manifest.DeepCopy())
-	if err != nil {
-		return nil, err
+	if m.planned, err = m.addMove(ctx, manifest.DeepCopy()); err != nil {
+		return err
 	}
-	defaulted := target.DeepCopy()
-	for _, c := range []*v1alpha1.EtcdCluster{m.manifest.DeepCopy(), defaulted} {
+
+	defaulted := m.planned.DeepCopy()
+	for _, c := range []*v1alpha1.EtcdCluster{manifest.DeepCopy(), defaulted} {
 		if err := m.sess.Create(ctx, c, client.DryRunAll); err != nil {
-			return nil, fmt.Errorf("%w. Nothing was done", exit.InvalidAsUsage(err))
+			return fmt.Errorf("%w. Nothing was done", exit.InvalidAsUsage(err))
 		}
 	}
-	return target, cmp.Or(checkQuotas(ctx, m.sess, defaulted), checkStorageClass(ctx, m.sess, target.Spec.Storage))
+	return cmp.Or(checkQuotas(ctx, m.sess, defaulted), checkStorageClass(ctx, m.sess, manifest.Spec.Storage))
 }
 
-// admitOldClients lets the source's kinds of clients connect, unless the manifest decides otherwise.
-func (m *move) admitOldClients(settings *v1alpha1.TLS) {
-	var needed v1alpha1.TLS
-	switch source := m.sourceCluster(); {
-	case source != nil:
-		needed = source.Spec.TLS
-	case !m.old.usesTLS() && m.old.hasAuth:
-		needed.Plaintext = v1alpha1.PlaintextWithPassword
-	case !m.old.usesTLS():
-		needed.Plaintext = v1alpha1.PlaintextAnonymous
-	case m.old.hasAuth && len(m.secret[pki.KeyCert]) == 0:
-		needed.ClientCertificates = v1alpha1.ClientCertificatesOptional
+// checkSource looks in the source for objects of its own Kubernetes, and of the target's.
+func (m *move) checkSource(ctx context.Context) error {
+	objects := m.source.KubernetesObjects(ctx)
+	secret, err := m.target.getSecret(ctx)
+	if err != nil {
+		return err
 	}
-	settings.Plaintext = cmp.Or(settings.Plaintext, needed.Plaintext)
-	settings.ClientCertificates = cmp.Or(settings.ClientCertificates, needed.ClientCertificates)
+
+	if secret.ResourceVersion != "" {
+		objects["secrets"] = secret
+	}
+	return m.source.Etcd().Check(ctx, objects)
 }
 
 // addMove makes a cluster the target of this move.
 func (m *move) addMove(ctx context.Context, c *v1alpha1.EtcdCluster) (*v1alpha1.EtcdCluster, error) {
-	r := record{Source: m.old.name, ClusterID: m.old.identity.ClusterID, WhenDeleted: c.Spec.Storage.WhenDeleted, FileHash: m.fileHash}
+	r := record{Source: m.sourceName(), ClusterID: m.source.Etcd().ClusterID(), WhenDeleted: c.Spec.Storage.WhenDeleted, FileHash: m.target.fileHash}
 	if b := c.Spec.Bootstrap; b != nil && b.From == nil {
 		r.Bootstrap = b
 	}
@@ -136,51 +137,17 @@ func (m *move) addMove(ctx context.Context, c *v1alpha1.EtcdCluster) (*v1alpha1.
 			return nil, err
 		}
 	}
-	from, job := &v1alpha1.BootstrapSource{SecretName: cmp.Or(m.options.secret, m.secretName())}, jobTemplate(c.Spec)
+
+	c.Spec.Bootstrap = &v1alpha1.Bootstrap{From: &v1alpha1.BootstrapSource{SecretName: m.target.secretName()}, Job: source.JobTemplate(c.Spec)}
 	if m.options.into != "" {
-		job.Resources = c.Spec.PodTemplate.Resources // A ResourceQuota may require them.
+		c.Spec.Bootstrap.Job.Resources = c.Spec.PodTemplate.Resources // A ResourceQuota may require them.
 	}
-	if label := m.options.statefulSet + "-client"; m.options.statefulSet != "" { // The NetworkPolicy of Bitnami's chart may require it.
-		job.Metadata = podsettings.MergeMetadata(job.Metadata, v1alpha1.Metadata{Labels: map[string]string{label: "true"}})
-	}
-	if source := m.sourceCluster(); source != nil && source.Status.Timeline != nil {
-		const maxReplaces = 32
-		t := source.Status.Timeline
-		ancestors := slices.DeleteFunc(slices.Clone(t.Ancestors), func(id string) bool { return slices.Contains(t.Replaced, id) })
-		ids := slices.Concat([]string{t.ID}, t.Replaced, ancestors)
-		from.Replaces = ids[:min(len(ids), maxReplaces)]
-	}
-	c.Spec.Bootstrap = &v1alpha1.Bootstrap{From: from, Job: job}
+	m.source.AdaptBootstrap(c.Spec.Bootstrap)
 	c.Spec.Storage.WhenDeleted = "" // With Delete, canceling would also delete a CA that the user has created.
-	writeAnnotation(c, annotationRecord, r)
+
+	annotation.Write(c, annotationRecord, r)
 	c.Annotations[v1alpha1.AnnotationMoveCommand] = m.annotatedCommand()
 	return c, nil
-}
-
-// jobTemplate returns a copy of the settings that a manifest has for the Job of its bootstrap.
-func jobTemplate(spec v1alpha1.EtcdClusterSpec) *v1alpha1.JobTemplate {
-	if b := spec.Bootstrap; b != nil && b.Job != nil {
-		return b.Job.DeepCopy()
-	}
-	return &v1alpha1.JobTemplate{}
-}
-
-// findMismatch returns why a cluster with this spec cannot serve the data of the source, or "".
-func (s *oldEtcd) findMismatch(spec v1alpha1.EtcdClusterSpec) string {
-	quota := etcdsettings.DefaultQuotaBytes(spec.Storage.Size.Value())
-	if spec.Etcd.QuotaBackend != nil {
-		quota = spec.Etcd.QuotaBackend.Value()
-	}
-	switch version, _ := etcd.ParseVersion(s.version); {
-	case !slices.Contains(version.ReaderLines(), etcd.LineOf(spec.Version)):
-		return fmt.Sprintf("%s runs etcd %s, whose data etcd %s cannot read. %s", s.name, s.version, spec.Version, version.RestoreAdvice())
-	case s.dbSizeBytes > quota/10*9: // The database grows until the fence.
-		needed := roundUpToGiB(min(2*s.dbSizeBytes, maxQuotaBytes))
-		return fmt.Sprintf("the database of %s has %s, and the new cluster would refuse writes above %s. "+
-			"Set spec.etcd.quotaBackend to %s, and spec.storage.size to at least %s.", s.name, units.FormatBytes(s.dbSizeBytes), units.FormatBytes(quota),
-			&needed, new(roundUpToGiB(etcdsettings.VolumeBytesForQuota(needed.Value()))))
-	}
-	return ""
 }
 
 // checkStorageClass returns an error if the user can see that the class does not exist.

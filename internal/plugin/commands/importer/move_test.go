@@ -28,6 +28,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/plugin/commands/importer/source"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 )
@@ -77,7 +78,7 @@ func TestMoveStatefulSet(t *testing.T) {
 	f.requireWritable(false)
 
 	set := get[appsv1.StatefulSet](f, "old") // The guide describes this way back to the old data.
-	set.Annotations[annotationClaim] = strings.Replace(set.Annotations[annotationClaim], `,"open":true`, "", 1)
+	set.Annotations[v1alpha1.AnnotationMovedTo] = strings.Replace(set.Annotations[v1alpha1.AnnotationMovedTo], `,"open":true`, "", 1)
 	f.must(f.api.Update(t.Context(), set))
 	f.must(f.run(importStatefulSet + " --undo"))
 	if f.requireWritable(true); get[corev1.Service](f, "old").Spec.Selector["app"] == "" {
@@ -163,7 +164,7 @@ func TestKillAndRepeat(t *testing.T) {
 	f := newFixture(t, "a")
 	killAtEachWrite(f, importStatefulSet, func() {}, func() {
 		target := &v1alpha1.EtcdCluster{}
-		if f.find("demo", target) && readAnnotation[record](target, annotationRecord).isFenced() && len(f.listFences()) == 0 {
+		if f.find("demo", target) && decodeRecord(target).IsFenced && len(f.listFences()) == 0 {
 			plugintest.RequireExitCode(t, f.run(importStatefulSet), exit.Failed, "The move is canceled")
 			f.requireRestored()
 		}
@@ -206,7 +207,7 @@ func TestUndoWaitsForTarget(t *testing.T) {
 	pod := get[corev1.Pod](f, "demo-0")
 	pod.Finalizers = []string{"example.com/slow"}
 	f.must(f.api.Update(t.Context(), pod))
-	plugintest.RequireExitCode(t, f.run(importStatefulSet+" --undo --timeout 1s"), exit.Failed, "The way back is not complete", undoStatefulSet)
+	plugintest.RequireExitCode(t, f.run(importStatefulSet+" --undo --timeout 1s"), exit.Stalled, "The way back is not complete", undoStatefulSet)
 	f.requireOutput("Waiting for the pods of demo to stop")
 	f.requireWritable(false)
 	pod = get[corev1.Pod](f, "demo-0")
@@ -304,7 +305,7 @@ func TestPodThatDoesNotStop(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, "a")
 	f.keepPods = true
-	plugintest.RequireExitCode(t, f.run(importStatefulSet+" --timeout 1s"), exit.Failed, "Pods of old still exist", "To continue", undoStatefulSet)
+	plugintest.RequireExitCode(t, f.run(importStatefulSet+" --timeout 1s"), exit.Stalled, "Pods of old still exist", "To continue", undoStatefulSet)
 	f.must(f.run(importStatefulSet + " --undo"))
 	f.whenFenced(func(*v1alpha1.EtcdCluster) {
 		if *get[appsv1.StatefulSet](f, "old").Spec.Replicas == 0 {
@@ -402,7 +403,7 @@ func TestFailures(t *testing.T) {
 		"unreachable":         {importExternal, setKey("endpoints", "http://127.0.0.1:1"), exit.Failed, "connection refused"},
 		"wrong password":      {importExternal, withAuth(setKey("password", "wrong")), exit.Failed, "role root"},
 		"not root":            {importExternal, withAuth(setKey("username", "reader")), exit.Failed, "role root"},
-		"no password":         {importStatefulSet, withAuth(setKey(bitnamiPasswordKey, "")), exit.Failed, "--etcd-password-secret"},
+		"no password":         {importStatefulSet, withAuth(setKey(source.BitnamiPasswordKey, "")), exit.Failed, "--etcd-password-secret"},
 		"this Kubernetes":     {importExternal, storeRelay("/registry"), exit.Usage, "the etcd of this Kubernetes"},
 		"another prefix":      {importExternal, storeRelay("/kubernetes.io"), exit.Usage, "the etcd of this Kubernetes"},
 		"only the Events":     {importExternal, put("/registry/events/prod/created"), exit.Usage, "of this Kubernetes"},
@@ -455,7 +456,7 @@ func TestOtherAlarmsStay(t *testing.T) {
 	}
 	f.disarm()
 	f.onStatus, f.onWrite = nil, func(o client.Object) error {
-		if readAnnotation[record](o, annotationRecord).isFenced() {
+		if decodeRecord(o).IsFenced {
 			f.setAlarm(etcdserverpb.AlarmRequest_ACTIVATE, etcdserverpb.AlarmType_CORRUPT, uint64(otherFence))
 		}
 		return nil
@@ -520,7 +521,7 @@ func TestTLSWithPasswords(t *testing.T) {
 	f := newFixtureFor(t, clientv3.Config{Endpoints: []string{member.ClientURL}, TLS: config, Logger: zap.NewNop()})
 	f.create(&corev1.Secret{ObjectMeta: named("certs"), Data: certificates.Secrets[pki.ClientTLS]})
 	realetcd.EnableAuthWithReader(t, f.etcd, "reader", "/")
-	f.secret.Data[bitnamiPasswordKey] = []byte(realetcd.Password)
+	f.secret.Data[source.BitnamiPasswordKey] = []byte(realetcd.Password)
 	f.must(f.run(importStatefulSet + " --tls-secret certs --dry-run"))
 	f.requireOutput("clientCertificates: Optional")
 }
@@ -533,7 +534,7 @@ func TestMoveCluster(t *testing.T) {
 	archiver := newPod(metav1.ObjectMeta{Namespace: "staging", Name: "archiver", Labels: map[string]string{v1alpha1.LabelArchives: "old"}}, corev1.PodSpec{})
 	f.create(archiver)
 	f.stdin += "  auth: {mode: Enabled}\n"
-	plugintest.RequireExitCode(t, f.run(importCluster+" --timeout 1s --endpoints https://a:1,https://b:1"), exit.Failed, "Pods of staging/old still exist")
+	plugintest.RequireExitCode(t, f.run(importCluster+" --timeout 1s --endpoints https://a:1,https://b:1"), exit.Stalled, "Pods of staging/old still exist")
 	f.requireOutput("ALL clients", "Clients of the old EtcdUsers")
 	source, from := get[v1alpha1.EtcdCluster](f, "staging/old"), get[v1alpha1.EtcdCluster](f, "demo").Spec.Bootstrap.From
 	const command = "kubectl quorate -n prod import --endpoints https://a:1,https://b:1 -f - --from staging/old"

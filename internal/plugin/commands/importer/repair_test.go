@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/commands/importer/source"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 )
@@ -43,8 +44,8 @@ func TestRepair(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, "a")
 	f.enableAuth()
-	f.create(&corev1.Secret{ObjectMeta: named("own"), Data: map[string][]byte{"key": f.secret.Data[bitnamiPasswordKey]}})
-	delete(f.secret.Data, bitnamiPasswordKey)
+	f.create(&corev1.Secret{ObjectMeta: named("own"), Data: map[string][]byte{"key": f.secret.Data[source.BitnamiPasswordKey]}})
+	delete(f.secret.Data, source.BitnamiPasswordKey)
 	f.must(f.run(importStatefulSet + " --etcd-password-secret own/key"))
 	f.stdin = "no\n"
 
@@ -107,7 +108,7 @@ func TestRepairTouchesOnlyItsSource(t *testing.T) {
 			f.create(set)
 			plugintest.RequireExitCode(t, f.run(repairCommand+" --yes"), exit.Stalled, "was created after the move")
 		},
-		"not found": func() { f.must(f.api.Delete(t.Context(), get[v1alpha1.EtcdCluster](f, "demo"))) },
+		"which was deleted": func() { f.must(f.api.Delete(t.Context(), get[v1alpha1.EtcdCluster](f, "demo"))) },
 	} {
 		f.disarm()
 		f.resetKubernetes()
@@ -135,7 +136,7 @@ func TestPrintOldNames(t *testing.T) {
 	f.must(f.api.Delete(t.Context(), get[corev1.Service](f, "old-headless")))
 	f.must(f.run(args))
 	f.requireOutput("example.com/internal", "loadBalancerClass: private", "clusterIP: None", "hostname: old-0", "namespace: prod")
-	if out := fmt.Sprint(f.sess.Out); !strings.HasPrefix(out, "---\n") || strings.Contains(out, "meta.helm.sh") || strings.Count(out, "\nkind: ") != 3 {
+	if out := fmt.Sprint(f.sess.Out); !strings.HasPrefix(out, "---\n") || strings.Contains(out, "meta.helm.sh") || strings.Count(out, "\nkind: ") != 4 {
 		t.Errorf("the output is:\n%s", out)
 	}
 }

@@ -239,7 +239,7 @@ func TestSourceReturnsEmpty(t *testing.T) {
 			f.must(f.api.Status().Update(t.Context(), recreated))
 		}
 		f.stdin = "no\n"
-		plugintest.RequireExitCode(t, f.run("old --into demo"), exit.NotConfirmed, "To continue")
+		plugintest.RequireExitCode(t, f.run("old --into demo"), exit.Stalled, "not confirmed", "To continue")
 		f.requireOutput("has started without its data")
 		f.must(f.run(importStatefulSet))
 		f.requireOpen()
@@ -274,7 +274,7 @@ func TestEmptySourceCatchesUp(t *testing.T) {
 		f.requireWritable(true)
 	}
 	f.stdin = "no\n"
-	plugintest.RequireExitCode(t, f.run("old --into demo"), exit.NotConfirmed, "To continue")
+	plugintest.RequireExitCode(t, f.run("old --into demo"), exit.Stalled, "not confirmed", "To continue")
 	f.requireOutput("has accepted writes that demo lacks")
 	plugintest.RequireExitCode(t, f.run(importStatefulSet+" --undo"), exit.Stalled, "may have lost its data", "To finish the move")
 	f.must(f.run(importStatefulSet))
