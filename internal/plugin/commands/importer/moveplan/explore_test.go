@@ -57,7 +57,7 @@ var (
 	sourceIsRedeployed = namedEvent{"helm starts the source again", redeploy}
 )
 
-// listScenarios has each kind of source with every pair of commands at once, and with faults. Without -short, it combines the two.
+// listScenarios has each kind of source with faults, and with every pair of commands at once. -short has only the simplest pairs.
 func listScenarios() (scenarios []scenario) {
 	for _, kind := range []sourceKind{statefulSet, withoutVolumes, losesData, external} {
 		commands, accidents := []command{finish, undo}, []namedEvent{targetIsDeleted, fenceIsLifted}
@@ -73,12 +73,18 @@ func listScenarios() (scenarios []scenario) {
 		ofKind := []scenario{
 			{name: "faults after a killed move", before: []command{finish}, budget: budget{commands: 1, faults: 2, writes: 1}},
 			{name: "a fault after a killed undo", before: []command{finish, undo}, budget: budget{commands: 1, faults: 1, writes: 1}},
-			{name: "two commands", budget: pair},
-			{name: "two commands after a killed move", before: []command{finish}, killedAt: landmarks, budget: pair},
-			{name: "two targets", commands: []command{finish, finishOther, undoOther}, budget: pair},
+			{
+				name: "another target during the switch", before: []command{finish}, killedAt: []moveplan.Action{moveplan.CommitClaim, moveplan.AskToStop},
+				commands: []command{finish, finishOther, undoOther}, budget: budget{commands: 2},
+			},
+		}
+		if !testing.Short() || kind == statefulSet {
+			ofKind = append(ofKind, scenario{name: "two commands", budget: pair})
 		}
 		if !testing.Short() {
 			ofKind = append(ofKind,
+				scenario{name: "two commands after a killed move", before: []command{finish}, killedAt: landmarks, budget: pair},
+				scenario{name: "two targets", commands: []command{finish, finishOther, undoOther}, budget: pair},
 				scenario{name: "two commands with a fault", budget: budget{commands: 2, faults: 1, writes: 1}},
 				scenario{name: "two commands with late reads", budget: pair, delaysReads: true})
 		}
@@ -326,15 +332,23 @@ func (e *explorer) canRecover(w world, attempts int) bool {
 			if !prepare(&after) {
 				break
 			}
-			for after.start(&r, c, e.next); r.step.Action != moveplan.End; {
-				after.takeStep(&r, e.next)
-			}
-			if after != w && e.canRecover(after, attempts-1) {
+			after.start(&r, c, e.next)
+			if after.runToEnd(&r, e.next); after != w && e.canRecover(after, attempts-1) {
 				return true
 			}
 		}
 	}
 	return false
+}
+
+func (w *world) runToEnd(r *run, next decider) {
+	const maxSteps = 200
+
+	for steps := 0; r.step.Action != moveplan.End; steps++ {
+		if w.takeStep(r, next); steps > maxSteps {
+			panic(fmt.Sprintf("a command never ends: %+v", *r))
+		}
+	}
 }
 
 func (e *explorer) formatHistory() string {

@@ -16,7 +16,7 @@ var mutants = []struct {
 		}),
 	},
 	{
-		"undoes a move that has opened", "statefulset/two commands", "the last copy is deleted",
+		"undoes a move that has opened", "statefulset/faults after a killed move", "the source accepts writes, and lacks an acknowledged one",
 		misinformed(func(s *moveplan.State) {
 			if s.Run.Undo {
 				s.Source.Claim.Open, s.Target.IsOpening = false, false
@@ -24,18 +24,20 @@ var mutants = []struct {
 		}),
 	},
 	{
-		"deletes the target without the source's data", "loses-data/two commands", "the last copy is deleted",
+		"deletes the target without the source's data", "loses-data/faults after a killed move", "the last copy is deleted",
 		misinformed(func(s *moveplan.State) {
-			if inspection := &s.Run.Inspection; inspection.HasAnswered && s.Run.Undo && !s.OwnClaim().Canceled {
-				inspection.HasFence, inspection.Revision = true, s.NeededRevision()
-			} else if inspection.HasAnswered && s.Run.Undo {
+			if inspection := &s.Run.Inspection; inspection.HasAnswered && s.Run.Undo && (s.HasTarget() || s.Run.Record.Canceled) {
 				inspection.HasFence, inspection.Revision = s.HasTarget(), s.NeededRevision()
 			}
 		}),
 	},
 	{
-		"lifts the fence of an open cluster", "external/two targets", "two sides accept writes",
-		misinformed(func(s *moveplan.State) { s.Run.Inspection.FenceOwner = 0 }),
+		"lifts the fence of an open cluster", "external/another target during the switch", "two sides accept writes",
+		misinformed(func(s *moveplan.State) {
+			if inspection := &s.Run.Inspection; inspection.FenceOwner == moveplan.OwnerIsOpen {
+				inspection.FenceOwner = 0
+			}
+		}),
 	},
 }
 
