@@ -185,9 +185,11 @@ soak-sweep: ## Inject faults at every write of the operator (crash sweep); takes
 	@$(e2e_tell_sweep)
 
 # Simulates deleted PVCs and diverged keys together with other faults, in larger scenarios than make test-all has time for.
+# Then does the same for two imports at once.
 .PHONY: soak-explore
 soak-explore:
 	@go run ./internal/operator/plan/sim/explore -minutes 20 -only together
+	@go test ./internal/plugin/commands/importer/moveplan -count=1 -timeout 3h -run TestExploreMoves -soak
 
 # Fuzzes the explorer's decoder with malformed Kubernetes values, and each release line of etcd through the request filter.
 .PHONY: soak-fuzz

@@ -1,6 +1,7 @@
 package moveplan_test
 
 import (
+	"flag"
 	"fmt"
 	"hash/maphash"
 	"slices"
@@ -9,6 +10,8 @@ import (
 
 	"github.com/quorate/quorate/internal/plugin/commands/importer/moveplan"
 )
+
+var isSoak = flag.Bool("soak", false, "also explore pairs of commands with a fault, and with late reads, which have millions of states")
 
 var (
 	finish        = command{}
@@ -84,7 +87,10 @@ func listScenarios() (scenarios []scenario) {
 		if !testing.Short() {
 			ofKind = append(ofKind,
 				scenario{name: "two commands after a killed move", before: []command{finish}, killedAt: landmarks, budget: pair},
-				scenario{name: "two targets", commands: []command{finish, finishOther, undoOther}, budget: pair},
+				scenario{name: "two targets", commands: []command{finish, finishOther, undoOther}, budget: pair})
+		}
+		if *isSoak {
+			ofKind = append(ofKind,
 				scenario{name: "two commands with a fault", budget: budget{commands: 2, faults: 1, writes: 1}},
 				scenario{name: "two commands with late reads", budget: pair, delaysReads: true})
 		}
