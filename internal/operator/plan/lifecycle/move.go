@@ -144,7 +144,12 @@ func openMovedCluster(c *state.Cluster) *decision.Decision {
 	case c.BackupSource != nil && c.BackupSource.State == state.JobRunning:
 		return decision.Act(action.DeleteSendJob{}, reason.Moving, fmt.Sprintf("The members have started. Job %q is no longer needed.", c.BackupSource.Job))
 	}
-	return decision.Wait(reason.Moving, "The cluster serves reads, and accepts writes once the old etcd has stopped").Advise(moveAdvice(c)...)
+
+	next := moveAdvice(c)
+	if len(c.Move.Arguments) == 0 { // The cluster may have been created again on the volumes of a move that no command can continue.
+		next = append(next, advice.ConfirmSourceStopped.With("value", c.SourceStoppedValue()))
+	}
+	return decision.Wait(reason.Moving, "The cluster serves reads, and accepts writes once the old etcd has stopped").Advise(next...)
 }
 
 // moveAdvice is to continue or to undo a move.

@@ -25,7 +25,7 @@ func (a *actor) undoHandlers() handlers {
 	return handlers{
 		moveplan.Cancel:     a.cancel,
 		moveplan.Restart:    func(context.Context) error { return nil },
-		moveplan.StartOver:  func(context.Context) error { a.target.record, a.services = record{}, nil; return nil },
+		moveplan.StartOver:  a.startOver,
 		moveplan.FindFences: a.findFences,
 		moveplan.AskToUndo:  narrator{a.move}.askToUndo,
 
@@ -54,6 +54,14 @@ func (a *actor) undoHandlers() handlers {
 func (a *actor) cancel(context.Context) error {
 	a.cancelCause = narrator{a.move}.explain(a.step.Reason)
 	fmt.Fprintf(a.sess.Out, "Canceling the move to %s.\n", a.targetName())
+	return nil
+}
+
+func (a *actor) startOver(context.Context) error {
+	if a.state.Run.Mode == moveplan.Restarting {
+		a.sess.PrintLinef(a.sess.Out, "An earlier move could not continue, and is canceled: %s.", narrator{a.move}.describeRollBack())
+	}
+	a.target.record, a.services = record{}, nil
 	return nil
 }
 

@@ -30,7 +30,7 @@ func (f *fixture) createOldEndpoints() {
 func (f *fixture) requireEndpoints(want ...string) {
 	f.Helper()
 	var got []string
-	if endpoints := (&corev1.Endpoints{}); f.find("old-headless", endpoints) {
+	if endpoints := (&corev1.Endpoints{}); f.find("old-headless", endpoints) && len(endpoints.Subsets) > 0 {
 		for _, address := range endpoints.Subsets[0].Addresses {
 			got = append(got, address.Hostname+"="+address.IP)
 		}
@@ -45,18 +45,39 @@ func (f *fixture) requireEndpoints(want ...string) {
 	}
 }
 
-// forbidEndpoints lets the plugin only delete Endpoints.
+// forbidEndpoints lets the plugin only read Endpoints, as the role `edit` does. Kubernetes empties them once the Service selects no pod.
 func (f *fixture) forbidEndpoints() (allow func()) {
 	allowed := f.sess.Client
+	unlessEndpoints := func(o client.Object, write func() error) error {
+		if _, isEndpoints := o.(*corev1.Endpoints); isEndpoints {
+			return apierrors.NewForbidden(corev1.Resource("endpoints"), o.GetName(), errors.New("no rule allows it"))
+		}
+		return write()
+	}
+
 	f.sess.Client = interceptor.NewClient(allowed.(client.WithWatch), interceptor.Funcs{
+		Update: func(ctx context.Context, api client.WithWatch, o client.Object, options ...client.UpdateOption) error {
+			return unlessEndpoints(o, func() error { return api.Update(ctx, o, options...) })
+		},
+		Delete: func(ctx context.Context, api client.WithWatch, o client.Object, options ...client.DeleteOption) error {
+			return unlessEndpoints(o, func() error { return api.Delete(ctx, o, options...) })
+		},
 		Get: func(ctx context.Context, api client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
-			if _, isEndpoints := o.(*corev1.Endpoints); isEndpoints {
-				return apierrors.NewForbidden(corev1.Resource("endpoints"), key.Name, errors.New("no rule allows it"))
+			err := api.Get(ctx, key, o)
+			if endpoints, isEndpoints := o.(*corev1.Endpoints); isEndpoints && err == nil {
+				f.followSelector(endpoints.DeepCopy()) // Only the next read shows it.
 			}
-			return api.Get(ctx, key, o)
+			return err
 		},
 	})
 	return func() { f.sess.Client = allowed }
+}
+
+func (f *fixture) followSelector(endpoints *corev1.Endpoints) {
+	if selector := get[corev1.Service](f, endpoints.Name).Spec.Selector; len(selector) > 0 && selector["app"] == "" {
+		endpoints.Subsets = nil
+		f.must(f.api.Update(f.Context(), endpoints))
+	}
 }
 
 func TestOldNamesHaveEndpoints(t *testing.T) {

@@ -24,7 +24,7 @@ func (n narrator) explainSource(why moveplan.Reason) error {
 	switch why {
 	case moveplan.SourceSilent:
 		if n.goal == moveplan.Undo && n.state.Phase() == moveplan.NotBegun {
-			return fmt.Errorf("%w. Or unblock writes on a member: etcdctl alarm disarm", n.silence)
+			return fmt.Errorf("%w. If an import has left it refusing writes, and the new cluster is gone, you can also run: etcdctl alarm disarm", n.silence)
 		}
 		return n.silence
 	case moveplan.SourceFull:
@@ -98,6 +98,10 @@ func (n narrator) explainRefusal(why moveplan.Reason) error {
 	case moveplan.NotServingCopy:
 		return exit.Errorf(exit.Stalled, "EtcdCluster %s does not serve the copy of %s, so nothing was done. If it is starting on the kept volumes, "+
 			"wait, and repeat the command. See %s", target, name, output.DocsURL(source.Guide+"#start-on-the-kept-volumes"))
+	case moveplan.CopyWithoutRecord:
+		return exit.Errorf(exit.Stalled, "EtcdCluster %[1]s serves a copy and accepts no writes, but has no record of a move from %[2]s, so nothing was done.\n"+
+			"To open it, stop %[2]s for good, and set the annotation that this prints: kubectl quorate status %[1]s\n"+
+			"To go back, delete that EtcdCluster, then run: %[3]s", target, name, n.undoCommand())
 	case moveplan.NotCreatedByImport:
 		return exit.UsageErrorf("this command has not created EtcdCluster %s, which has not started. Delete it and its PVCs yourself", target)
 	case moveplan.FenceOfMovingCluster:
@@ -114,12 +118,20 @@ func (n narrator) explainRefusal(why moveplan.Reason) error {
 	case moveplan.CannotRestart:
 		return lostSource("is stopped, and " + n.source.RestartObstacle())
 	case moveplan.SourceLostData:
-		return lostSource(fmt.Sprintf("has lost data: it runs with revision %d, and had %d", n.report.Revision, n.state.NeededRevision()))
+		return lostSource(n.describeLoss())
 	case moveplan.SourceMayBeEmpty:
 		return lostSource("has started again without the fence, so it may have lost its data. If you know that it has not, " +
 			"delete EtcdCluster " + target + ", and repeat --undo")
 	}
 	return nil
+}
+
+func (n narrator) describeLoss() string {
+	loss := fmt.Sprintf("has lost data: it started with revision %d, and had %d. ", n.report.Revision, n.state.NeededRevision())
+	if n.state.Did(moveplan.StopSource) {
+		return loss + "It was stopped again"
+	}
+	return loss + "It still runs, and its clients may read and write there"
 }
 
 // explainMissingTarget is for a completed move.

@@ -226,7 +226,10 @@ func TestSourceReturnsEmpty(t *testing.T) {
 			advice = "The volumes of demo stay"
 			f.must(f.api.Delete(t.Context(), target))
 		}
-		plugintest.RequireExitCode(t, f.run(importStatefulSet+" --undo"), exit.Stalled, "has lost data", advice)
+		plugintest.RequireExitCode(t, f.run(importStatefulSet+" --undo"), exit.Stalled, "has lost data", "stopped again", advice)
+		if replicas := *get[appsv1.StatefulSet](f, "old").Spec.Replicas; replicas != 0 {
+			t.Errorf("the empty etcd keeps %d replicas", replicas)
+		}
 		if get[corev1.Service](f, "old").Spec.Selector["app"] != "" {
 			t.Error("the Service leads to the empty etcd")
 		}
@@ -238,6 +241,8 @@ func TestSourceReturnsEmpty(t *testing.T) {
 			recreated.Status = target.Status
 			f.must(f.api.Status().Update(t.Context(), recreated))
 		}
+
+		f.editSet(func(s *appsv1.StatefulSetSpec) { s.Replicas = new(int32(1)) }) // A deployment tool starts it.
 		f.stdin = "no\n"
 		plugintest.RequireExitCode(t, f.run("old --into demo"), exit.Stalled, "not confirmed", "To continue")
 		f.requireOutput("has started without its data")
@@ -245,6 +250,17 @@ func TestSourceReturnsEmpty(t *testing.T) {
 		f.requireOpen()
 		f.requireRedirected()
 	}
+}
+
+// TestRestartIsReported verifies that a command says that it has rolled an earlier move back, even if it then cannot begin a new one.
+func TestRestartIsReported(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, "a")
+	f.runUntilStopped(importStatefulSet)
+	f.must(f.api.Delete(t.Context(), get[v1alpha1.EtcdCluster](f, "demo")))
+
+	plugintest.RequireExitCode(t, f.run(importStatefulSet), exit.Usage, "PVCs of an earlier EtcdCluster")
+	f.requireOutput("is canceled: old accepts writes again")
 }
 
 // TestRecreatedTargetOfStoppedSource verifies that a cluster on the kept volumes opens if no undo has started the source again.

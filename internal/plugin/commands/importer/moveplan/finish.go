@@ -10,6 +10,8 @@ func findInapplicableOption(s State) Reason {
 		return ""
 	case record.Fence == 0 && s.hasUnopenedClaim():
 		return NotServingCopy
+	case s.hasCopyWithoutRecord():
+		return CopyWithoutRecord
 	case record.Fence != 0 && r.DryRun, record.IsFenced && r.Prepare:
 		return AlreadyBegun
 	case r.IsSourceStopped && (record.Revision == 0 || record.Canceled):

@@ -67,6 +67,8 @@ const (
 	NothingWaitsForStop Reason = "NothingWaitsForStop"
 	// NotServingCopy means that a cluster has the name of a deleted target, and does not have its fence yet.
 	NotServingCopy Reason = "NotServingCopy"
+	// CopyWithoutRecord is a cluster that serves a copy, and has no record or claim. Only the user knows whose copy that is.
+	CopyWithoutRecord Reason = "CopyWithoutRecord"
 	// NotCreatedByImport is a cluster with spec.bootstrap.from that the user has applied.
 	NotCreatedByImport Reason = "NotCreatedByImport"
 	// FenceOfMovingCluster and FenceOfOpenCluster mean that a fence belongs to a cluster with another name.

@@ -236,6 +236,11 @@ func (s State) hasOtherClaim() bool {
 // hasUnopenedClaim reports whether the source has a claim for the target's name, whose cluster has accepted no write.
 func (s State) hasUnopenedClaim() bool { return s.Source.ClaimNamesTarget && !s.Source.Claim.Open }
 
+// hasCopyWithoutRecord reports whether a cluster waits for a move of which nothing else is left. Only a claim can replace a lost record.
+func (s State) hasCopyWithoutRecord() bool {
+	return s.Run.Record.Fence == 0 && s.Source.Claim.Fence == 0 && s.Target.AwaitsMove && s.Target.HasStarted && !s.Target.IsOpening
+}
+
 // CopiedRevision returns the revision of the target's last copy, or zero if no complete copy is known.
 func (s State) CopiedRevision() int64 {
 	if s.Run.Record.Revision == 0 && s.HasTarget() {

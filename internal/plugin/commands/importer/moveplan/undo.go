@@ -35,6 +35,8 @@ func findOwner(s State) Reason {
 		return NotServingCopy
 	case target.AwaitsMove && !target.HasStarted:
 		return NotCreatedByImport
+	case s.hasCopyWithoutRecord():
+		return CopyWithoutRecord
 	case target.ID != 0, claim.Open:
 		return MayHaveWrites
 	case claim.Fence != 0:
@@ -57,7 +59,8 @@ func rollBack(s State) Step {
 		return end(Previewed)
 	}
 
-	for _, stage := range []func(State) (Step, bool){restartSource, checkSourceData, removeTarget, releaseSource, deleteLeftovers} {
+	stages := []func(State) (Step, bool){endAfterEmptySource, restartSource, checkSourceData, removeTarget, releaseSource, deleteLeftovers}
+	for _, stage := range stages {
 		if step, isDue := stage(s); isDue {
 			return step
 		}
@@ -88,6 +91,17 @@ func findObstacle(s State) Reason {
 	return ""
 }
 
+// endAfterEmptySource ends a way back that has had to stop the source again, once that is down.
+func endAfterEmptySource(s State) (_ Step, isDue bool) {
+	switch {
+	case !s.Did(StopSource):
+		return Step{}, false
+	case s.Source.IsStopped && !s.Source.IsDown:
+		return do(AwaitStop), true
+	}
+	return end(SourceLostData), true
+}
+
 func restartSource(s State) (_ Step, isDue bool) {
 	switch claim := s.OwnClaim(); {
 	case claim.Fence == 0:
@@ -104,6 +118,7 @@ func restartSource(s State) (_ Step, isDue bool) {
 func checkSourceData(s State) (_ Step, isDue bool) {
 	inspection, claim := s.Run.Inspection, s.OwnClaim()
 	wasStopped := claim.Revision != 0 && !claim.Canceled
+	hasLostData := inspection.Revision < s.NeededRevision()
 
 	switch {
 	case !s.Run.Record.IsFenced:
@@ -113,7 +128,9 @@ func checkSourceData(s State) (_ Step, isDue bool) {
 		return do(Inspect), true
 	case !inspection.HasAnswered:
 		return end(SourceSilent), true
-	case inspection.Revision < s.NeededRevision():
+	case hasLostData && wasStopped && s.Did(StartSource): // It would serve the clients of the old pod names, and accept their writes.
+		return Step{Action: StopSource, Claim: claim}, true
+	case hasLostData:
 		return end(SourceLostData), true
 	case wasStopped && s.HasTarget() && !inspection.HasFence:
 		return end(SourceMayBeEmpty), true

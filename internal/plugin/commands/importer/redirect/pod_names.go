@@ -4,12 +4,15 @@ package redirect
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
@@ -18,6 +21,11 @@ import (
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/oldnames"
 	"github.com/quorate/quorate/internal/lib/podsettings"
+)
+
+const (
+	drainInterval = 50 * time.Millisecond
+	drainTimeout  = 30 * time.Second
 )
 
 // podNames leads a headless Service without a selector, and the name of each old pod in it, to the target's client Service.
@@ -69,13 +77,14 @@ func newPodNames(ctx context.Context, api client.Client, target *v1alpha1.EtcdCl
 func TryPodNames(ctx context.Context, api client.Client, target *v1alpha1.EtcdCluster, s Service, pods []string) (_ Method, hasEndpoints bool) {
 	dryRun := client.NewDryRunClient(api)
 	wanted, err := newPodNames(ctx, api, target, s, pods)
-	if err == nil {
-		err = wanted.writeSlice(ctx, dryRun)
-	}
-	if err == nil {
-		hasEndpoints, err = wanted.replaceOldAddresses(ctx, dryRun)
+	if err != nil || wanted.writeSlice(ctx, dryRun) != nil || wanted.deleteOldSlices(ctx, dryRun) != nil {
+		return BySelector, false
 	}
 
+	err = wanted.writeEndpoints(ctx, dryRun)
+	if hasEndpoints = err == nil; apierrors.IsForbidden(err) { // drainEndpoints only reads them.
+		err = client.IgnoreNotFound(api.Get(ctx, client.ObjectKeyFromObject(wanted.endpoints), &corev1.Endpoints{}))
+	}
 	if err != nil {
 		return BySelector, false
 	}
@@ -88,24 +97,49 @@ func (p podNames) writeSlice(ctx context.Context, api client.Client) error {
 	return err
 }
 
-// replaceOldAddresses removes the addresses that Kubernetes leaves behind when a Service loses its selector. It deletes the Endpoints
-// if the user may not write them, because Kubernetes would copy the old addresses to a slice.
-func (p podNames) replaceOldAddresses(ctx context.Context, api client.Client) (hasEndpoints bool, err error) {
+// replaceOldAddresses removes the addresses that Kubernetes leaves behind when a Service loses its selector.
+func (p podNames) replaceOldAddresses(ctx context.Context, api client.Client, s Service) (hasEndpoints bool, err error) {
 	err = p.writeEndpoints(ctx, api)
-	hasEndpoints = err == nil
-	if apierrors.IsForbidden(err) {
-		err = client.IgnoreNotFound(api.Delete(ctx, p.endpoints.DeepCopy()))
+	if hasEndpoints = err == nil; apierrors.IsForbidden(err) {
+		err = p.drainEndpoints(ctx, api, s)
+	}
+	return hasEndpoints, cmp.Or(err, p.deleteOldSlices(ctx, api))
+}
+
+// drainEndpoints lets Kubernetes empty the Endpoints for a user who may only read them. It would copy their old addresses to a slice.
+func (p podNames) drainEndpoints(ctx context.Context, api client.Client, s Service) error {
+	isDrained := func(ctx context.Context) (bool, error) {
+		endpoints := &corev1.Endpoints{}
+		err := api.Get(ctx, client.ObjectKeyFromObject(p.endpoints), endpoints)
+		isFromMove := endpoints.Labels[discoveryv1.LabelSkipMirror] == "true"
+		return isFromMove || len(endpoints.Subsets) == 0, client.IgnoreNotFound(err)
+	}
+	if done, err := isDrained(ctx); done || err != nil {
+		return err
 	}
 
+	withoutPods := s
+	withoutPods.Selector = map[string]string{v1alpha1.GroupName + "/no-pod": "true"}
+	if err := patchService(ctx, api, p.endpoints.Namespace, withoutPods); err != nil {
+		return err
+	}
+	if err := wait.PollUntilContextTimeout(ctx, drainInterval, drainTimeout, true, isDrained); err != nil {
+		return fmt.Errorf("wait for Kubernetes to remove the old pods from Endpoints %s: %w", s.Name, err)
+	}
+	return patchService(ctx, api, p.endpoints.Namespace, s)
+}
+
+func (p podNames) deleteOldSlices(ctx context.Context, api client.Client) error {
 	slices := &discoveryv1.EndpointSliceList{}
 	ofService := client.MatchingLabels{discoveryv1.LabelServiceName: p.endpoints.Name}
-	err = cmp.Or(err, api.List(ctx, slices, client.InNamespace(p.endpoints.Namespace), ofService))
+	err := api.List(ctx, slices, client.InNamespace(p.endpoints.Namespace), ofService)
+
 	for _, slice := range slices.Items {
 		if strings.HasSuffix(slice.Labels[discoveryv1.LabelManagedBy], "-controller.k8s.io") {
 			err = cmp.Or(err, client.IgnoreNotFound(api.Delete(ctx, &slice)))
 		}
 	}
-	return hasEndpoints, err
+	return err
 }
 
 // writeEndpoints may race with Kubernetes' controller, which follows the old pods until it sees that the selector is gone.

@@ -102,7 +102,7 @@ func Apply(ctx context.Context, api client.Client, target *v1alpha1.EtcdCluster,
 		if err := patchService(ctx, api, target.Namespace, s); err != nil {
 			return outcome, err
 		}
-		if outcome.HasEndpoints, err = pods.replaceOldAddresses(ctx, api); err != nil {
+		if outcome.HasEndpoints, err = pods.replaceOldAddresses(ctx, api, s); err != nil {
 			return outcome, err
 		}
 		outcome.LacksEndpoints = !outcome.HasEndpoints

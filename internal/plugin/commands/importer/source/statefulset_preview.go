@@ -53,7 +53,7 @@ func (s *StatefulSet) describeRedirection(service redirect.Service, target strin
 		return fmt.Sprintf("loses its selector. Its Endpoints and the new EndpointSlice %s lead it and the names of its pods to %s",
 			oldnames.SliceName(service.Name), target)
 	case service.Redirect == redirect.BySelector && service.Name == s.object.Spec.ServiceName:
-		return "will select the members of " + target + ". The names of single pods will not resolve, because no EndpointSlice can be created"
+		return "will select the members of " + target + ". The names of single pods will not resolve, because no EndpointSlice can be created, or no Endpoints read"
 	case service.Redirect == redirect.BySelector:
 		return "will select the members of " + target
 	}
