@@ -22,7 +22,7 @@ import (
 )
 
 // JobReconciler ends an attempt of a Job when Quorate's own containers have decided it. Kubernetes would wait for all
-// containers, and count the exit codes of sidecars. See decision 0061.
+// containers, and count the exit codes of sidecars. See decision 0060.
 type JobReconciler struct{ Operator }
 
 // Reconcile completes the Job or stops one of its pods, if that is needed. It deletes a Job without an owner, and

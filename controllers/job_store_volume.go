@@ -23,7 +23,7 @@ import (
 const unusedPVCPollInterval = 30 * time.Second
 
 // releaseStorePVC deletes the pods of a finished Job once they only keep the PVC of a deleted store from being deleted. While a store
-// names the PVC, its deletion may be an accident, and the pods leave time to rescue the backups. See decision 0084.
+// names the PVC, its deletion may be an accident, and the pods leave time to rescue the backups. See decision 0060.
 func (r *JobReconciler) releaseStorePVC(ctx context.Context, job *batchv1.Job, pods []observe.JobPod) (ctrl.Result, error) {
 	name := backuppod.MountedPVCName(job)
 	pods = slices.DeleteFunc(pods, func(p observe.JobPod) bool { return p.DeletionTimestamp != nil })

@@ -120,7 +120,7 @@ func backupFiles(b *v1alpha1.EtcdBackup) []string {
 	return []string{name + ".db.zst", name + ".json"}
 }
 
-// TestBackupAfterRestore verifies that a Job that retries after a restore does not save the restored data (decision 0055).
+// TestBackupAfterRestore verifies that a Job that retries after a restore does not save the restored data (decision 0025).
 func TestBackupAfterRestore(t *testing.T) {
 	t.Parallel()
 	s := newStoreFixture(t, buildBackupBinary(t), nil)

@@ -26,7 +26,7 @@ const (
 )
 
 // metricsAuthorizer authenticates and authorizes metrics requests through the API server. See
-// docs/decisions/0048-limits-on-unauthenticated-connections.md.
+// docs/decisions/0040-client-port.md#unauthenticated-connections.
 type metricsAuthorizer struct {
 	tokenReviews  authentication.TokenReviewInterface
 	accessReviews authorization.SubjectAccessReviewInterface

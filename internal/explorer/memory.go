@@ -13,7 +13,7 @@ import (
 
 // The shared explorer sheds load before it runs out of memory: it cancels all requests to the cluster with the most
 // traffic. It measures the heap, because gRPC and the etcd client hold much memory that cannot be attributed to a
-// request (decision 0053).
+// request (decision 0052).
 const (
 	// maxHeapBytes is a quarter of the pod's memory limit, because received data is copied several times before the
 	// next check.

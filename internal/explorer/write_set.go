@@ -11,7 +11,7 @@ import (
 )
 
 // A write set changes many keys after a preview. The page holds the set and sends it in batches, so the server keeps no
-// state between the preview and the transaction (decision 0070).
+// state between the preview and the transaction (decision 0035).
 const (
 	// maxBatchWrites is etcd's default for --max-txn-ops.
 	maxBatchWrites = 128

@@ -8,7 +8,7 @@ import (
 )
 
 // TestSnapshotIsAppliedWithNextEntry verifies the etcd behavior behind the planner's no-op write
-// (docs/decisions/0026). A member that receives the leader's snapshot has all data, but reports an old applied index
+// (docs/decisions/0002). A member that receives the leader's snapshot has all data, but reports an old applied index
 // and rejects proposals until the cluster commits another entry. A no-op entry is enough.
 func TestSnapshotIsAppliedWithNextEntry(t *testing.T) {
 	t.Parallel()

@@ -10,7 +10,7 @@ import (
 )
 
 // retryDelay blocks the goroutine that logs a warning more often than attempts allows, because etcd has no other hook to slow down
-// its retries. Decision 0008 has the patches for etcd that would make this file unnecessary.
+// its retries. Decision 0002 has the patches for etcd that would make this file unnecessary.
 type retryDelay struct {
 	attempts *rate.Limiter
 	delay    time.Duration

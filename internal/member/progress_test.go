@@ -86,7 +86,7 @@ func TestStuckMember(t *testing.T) {
 }
 
 // TestSlowSnapshot verifies that a member which waits for a snapshot says so, and that it is ready afterwards although
-// its applied index stays behind (decision 0026).
+// its applied index stays behind (decision 0002).
 func TestSlowSnapshot(t *testing.T) {
 	network := &peerNetwork{}
 	network.slowSnapshots.Store(true)

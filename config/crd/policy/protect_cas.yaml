@@ -1,5 +1,5 @@
 # With its CAs, a running cluster recovers from the deletion of its other Secrets and its PVCs.
-# So a CA Secret cannot be deleted while its EtcdCluster exists: docs/decisions/0065-ca-deletion-guard.md.
+# So a CA Secret cannot be deleted while its EtcdCluster exists: docs/decisions/0065-deletion-guards.md.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -1,5 +1,5 @@
 # Kubernetes keeps a deleted PVC only while a pod uses it, and Quorate can move its data only while there is a quorum.
-# So a PVC that may have the last copy of its data cannot be deleted: docs/decisions/0065-ca-deletion-guard.md.
+# So a PVC that may have the last copy of its data cannot be deleted: docs/decisions/0065-deletion-guards.md.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

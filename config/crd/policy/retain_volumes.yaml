@@ -1,5 +1,5 @@
 # After a change of spec.storage.whenDeleted from Delete to Retain, the volumes belong to the EtcdCluster
-# until the operator has acted. Its deletion is refused meanwhile: docs/decisions/0047-volume-retention-guard.md.
+# until the operator has acted. Its deletion is refused meanwhile: docs/decisions/0065-deletion-guards.md#retained-volumes.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

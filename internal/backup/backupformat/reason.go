@@ -1,7 +1,7 @@
 package backupformat
 
 // Reason is the cause of a failed backup operation. api/reason documents each value under the same name.
-// This package cannot import it, because the member is built without the api module (docs/decisions/0038-api-module.md).
+// This package cannot import it, because the member is built without the api module (docs/decisions/0007-build-and-tests.md#the-api-module).
 type Reason string
 
 // ExitRefused is the exit code of a Job's process if a retry would fail in the same way.

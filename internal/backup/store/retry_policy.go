@@ -32,7 +32,7 @@ const (
 )
 
 // retryPolicy decides when a transient failure is repeated. All requests to one server share it, so the progress of any of them keeps
-// the others going. It is safe for concurrent use. See decision 0089.
+// the others going. It is safe for concurrent use. See decision 0077.
 type retryPolicy struct {
 	patience time.Duration
 

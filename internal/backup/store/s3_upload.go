@@ -20,7 +20,7 @@ import (
 // abortTimeout leaves a Job that was told to stop the time to write its result.
 const abortTimeout = 5 * time.Second
 
-// s3UploadClient adapts the requests of an upload to the store and to the rules of its bucket. See decision 0062.
+// s3UploadClient adapts the requests of an upload to the store and to the rules of its bucket. See decision 0077.
 type s3UploadClient struct {
 	*s3.Client
 	encryption types.ServerSideEncryption

@@ -11,7 +11,7 @@ import (
 )
 
 // etcd limits its log only by entries, and appends every proposal to it, even one that it then rejects for a NOSPACE alarm.
-// See docs/decisions/0058-raft-log-size.md.
+// See docs/decisions/0017-maintenance.md#raft-log.
 
 const (
 	// maxInFlightBytes limits the large writes that have passed the checks and are not in the log yet. Others wait.

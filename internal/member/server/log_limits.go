@@ -9,7 +9,7 @@ import (
 )
 
 // etcd limits its raft log by entries, whatever their size. This file converts limits in bytes to entries, and purges
-// the WAL. See docs/decisions/0058-raft-log-size.md.
+// the WAL. See docs/decisions/0017-maintenance.md#raft-log.
 
 const (
 	// snapshotBytes is the amount of log between two raft snapshots.

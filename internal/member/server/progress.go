@@ -13,7 +13,7 @@ import (
 
 // A member cannot tell from its own indexes whether the cluster is idle, because a heartbeat never announces entries
 // that the member lacks. A linearizable read can: it gets the commit index from a quorum, and completes once the member
-// has applied that index (decision 0059).
+// has applied that index (decision 0029).
 
 const (
 	defaultCheckInterval = 2 * time.Second

@@ -1,6 +1,6 @@
 // Package placement predicts whether any node can take a pod together with a new volume. Kubernetes has no dry run for
 // scheduling, so the package applies the scheduler's required rules to the objects of the API server. It does not
-// count on preemption or on a node autoscaler. See decision 0081.
+// count on preemption or on a node autoscaler. See decision 0010.
 package placement
 
 import (

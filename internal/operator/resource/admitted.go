@@ -39,7 +39,7 @@ var volumePaths = []string{
 	"spec.template.spec.containers[" + ContainerName + "].volumeMounts[" + mountData + "]",
 }
 
-// essentialPaths are the beginnings of the paths that admission must not change (decision 0057).
+// essentialPaths are the beginnings of the paths that admission must not change (decision 0042).
 var essentialPaths = append([]string{
 	"metadata.ownerReferences", "spec.selector",
 	// StatefulSet

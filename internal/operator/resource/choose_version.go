@@ -21,7 +21,7 @@ type VersionEvidence struct {
 }
 
 // ChooseVersion returns the etcd release that spec.version stands for. No other code interprets that field. isLine is
-// true if it names a supported line; the result must then be recorded. See docs/decisions/0083-etcd-releases.md.
+// true if it names a supported line; the result must then be recorded. See docs/decisions/0014-multiple-etcd-versions.md#published-releases.
 func ChooseVersion(c *v1alpha1.EtcdCluster, evidence VersionEvidence, restartRequested bool) (version string, isLine bool) {
 	newest, isLine := etcd.DefaultRelease(c.Spec.Version)
 	if !isLine {

@@ -17,7 +17,7 @@ const (
 	annotationResult = "etcd.quorate.dev/result"
 )
 
-// tolerateSidecars prepares a new Job so that only its present containers decide its result (decision 0061).
+// tolerateSidecars prepares a new Job so that only its present containers decide its result (decision 0060).
 func tolerateSidecars(job *batchv1.Job) *batchv1.Job {
 	var names []string
 	for _, c := range job.Spec.Template.Spec.Containers {

@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// historyBudget is how much history a database should hold, in bytes. See docs/decisions/0080-history-compaction.md.
+// historyBudget is how much history a database should hold, in bytes. See docs/decisions/0017-maintenance.md#compaction.
 type historyBudget struct {
 	// keep is the size to leave. A compaction is due at twice that size, and urgent at three times.
 	keep int64

@@ -20,7 +20,7 @@ const relocationCause = "it was evicted, and its volume is still on a cordoned n
 
 // ReplaceEvictedMember removes a voter whose local volume has stayed on a cordoned node for the grace period. The other
 // membership rules then delete its PVC and add a new member. Until then the rule delays no other, and RelocationNote
-// explains the wait. See decision 0081.
+// explains the wait. See decision 0010.
 func ReplaceEvictedMember(c *state.Cluster) *decision.Decision {
 	for _, voter := range c.Voters() {
 		if voter.Replica == nil || !isRelocationDue(c, *voter.Replica) {

@@ -12,7 +12,7 @@ import (
 // CommitNoOpEntry commits a no-op entry for a member that has received a snapshot from the leader. etcd does not
 // advance the applied index after a snapshot until the next entry arrives. Until then, the member may reject every
 // write, including the one that publishes it in the member list. In an idle cluster, that would last forever (decision
-// 0026).
+// 0002).
 func CommitNoOpEntry(c *state.Cluster) *decision.Decision {
 	for _, member := range c.ListedMembers() {
 		if !hasUnappliedSnapshot(c, member) {

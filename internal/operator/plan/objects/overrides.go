@@ -14,7 +14,7 @@ import (
 )
 
 // An object is overridden if admission or another controller keeps Quorate's write from taking effect. The write is
-// then skipped for a minute. Repairs continue, and planned changes wait (decision 0057).
+// then skipped for a minute. Repairs continue, and planned changes wait (decision 0042).
 
 // describeOverrides returns the causes, worded to follow "because". It returns "" if no object is
 // overridden.

@@ -10,7 +10,7 @@ import (
 )
 
 // NewPodProblem returns a problem that may keep a new pod with the current spec from starting, or nil. No running
-// member is stopped while there is one (decision 0054).
+// member is stopped while there is one (decision 0013).
 func NewPodProblem(c *state.Cluster) *state.Problem {
 	if c.Template.PodRejection != nil || !c.HasQuorum() { // An unconfirmed rejection must not keep a cluster down.
 		return c.Template.PodRejection

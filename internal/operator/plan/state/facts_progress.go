@@ -7,7 +7,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/list"
 )
 
-// This file derives the facts about members that are stuck or slow (decision 0059). None is evidence of lost data.
+// This file derives the facts about members that are stuck or slow (decision 0029). None is evidence of lost data.
 
 // MakesNoProgress reports whether the member knows a leader, but has stopped applying its entries.
 func (m Member) MakesNoProgress() bool {

@@ -2,7 +2,7 @@ package state
 
 import "github.com/quorate/quorate/internal/lib/advice"
 
-// MemberImage compares the image in the pod template with the operator's (decision 0006).
+// MemberImage compares the image in the pod template with the operator's (decision 0013).
 type MemberImage struct {
 	// Current is the image in the pod template. Desired is the operator's image for the next etcd version.
 	Current, Desired string
