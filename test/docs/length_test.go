@@ -36,7 +36,7 @@ func TestReferencePagesAreShort(t *testing.T) {
 		maxWords int
 		advice   string
 	}{
-		{"docs/limits.md", 4400, "Move a corner case that only a maintainer needs to its page in docs/decisions"},
+		{"docs/limits.md", 3000, "Move a limit to the guide where a user meets it, or a corner case to its page in docs/decisions"},
 		{"docs/benchmarks.md", 1700, "Keep one figure for each benchmark"},
 	} {
 		if words := countWords(t, page.path); words > page.maxWords {
