@@ -67,6 +67,20 @@ func TestLinksInSources(t *testing.T) {
 	}
 }
 
+// TestPrintedLinks verifies that the links in the messages and alerts of earlier releases still have their targets.
+func TestPrintedLinks(t *testing.T) {
+	const list = "test/docs/testdata/printed_links.txt"
+
+	for line := range strings.Lines(readRepoFile(t, list)) {
+		if strings.HasPrefix(line, "#") {
+			continue
+		}
+
+		page, anchor, _ := strings.Cut(strings.TrimSpace(line), "#")
+		checkLink(t, list, "docs/"+page, anchor)
+	}
+}
+
 func checkLink(t *testing.T, source, target, anchor string) {
 	t.Helper()
 	if _, err := os.Stat(filepath.Join(repoRoot, target)); err != nil {
