@@ -37,31 +37,17 @@ func TestLinks(t *testing.T) {
 // TestLinksInSources verifies the links to the documentation in messages, comments, alerts, charts and samples.
 func TestLinksInSources(t *testing.T) {
 	links := 0
-	for _, dir := range []string{"CHANGELOG.md", "SECURITY.md", "api", "charts", "cmd", "config", "controllers", "hack", "internal", "test"} {
-		err := fs.WalkDir(os.DirFS(repoRoot), dir, func(file string, entry fs.DirEntry, err error) error {
-			switch {
-			case err != nil:
-				return err
-			case entry.IsDir() && (entry.Name() == "node_modules" || strings.HasPrefix(entry.Name(), ".")):
-				return fs.SkipDir
-			case entry.IsDir() || !sourceFilePattern.MatchString(file):
-				return nil
+	walkSources(t, func(file, text string) {
+		for line := range strings.Lines(text) {
+			if !strings.Contains(line, ".md") { // The pattern is too slow for every line of the repository.
+				continue
 			}
-			for line := range strings.Lines(readRepoFile(t, file)) {
-				if !strings.Contains(line, ".md") { // The pattern is too slow for every line of the repository.
-					continue
-				}
-				for _, match := range sourceLinkPattern.FindAllStringSubmatch(line, -1) {
-					checkLink(t, file, "docs/"+match[1], match[2])
-					links++
-				}
+			for _, match := range sourceLinkPattern.FindAllStringSubmatch(line, -1) {
+				checkLink(t, file, "docs/"+match[1], match[2])
+				links++
 			}
-			return nil
-		})
-		if err != nil {
-			t.Fatal(err)
 		}
-	}
+	})
 	if links < 100 {
 		t.Errorf("only %d links were found", links)
 	}
@@ -78,6 +64,27 @@ func TestPrintedLinks(t *testing.T) {
 
 		page, anchor, _ := strings.Cut(strings.TrimSpace(line), "#")
 		checkLink(t, list, "docs/"+page, anchor)
+	}
+}
+
+// walkSources calls visit with the path and the text of each source file outside docs.
+func walkSources(t *testing.T, visit func(file, text string)) {
+	t.Helper()
+	for _, dir := range []string{"CHANGELOG.md", "SECURITY.md", "api", "charts", "cmd", "config", "controllers", "hack", "internal", "test"} {
+		err := fs.WalkDir(os.DirFS(repoRoot), dir, func(file string, entry fs.DirEntry, err error) error {
+			switch {
+			case err != nil:
+				return err
+			case entry.IsDir() && (entry.Name() == "node_modules" || strings.HasPrefix(entry.Name(), ".")):
+				return fs.SkipDir
+			case !entry.IsDir() && sourceFilePattern.MatchString(file):
+				visit(file, readRepoFile(t, file))
+			}
+			return nil
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
 	}
 }
 
