@@ -10,7 +10,7 @@ import (
 const maxDecisionPages = 40
 
 // decisionNumberPattern matches a reference to a decision by its number, also across the lines of a comment.
-var decisionNumberPattern = regexp.MustCompile(`ecisions?[\s/]+(0\d{3})\b`)
+var decisionNumberPattern = regexp.MustCompile(`[Dd]ecisions?[\s/]+(0\d{3})\b`)
 
 // listDecisions returns the numbers of all pages in docs/decisions.
 func listDecisions(t *testing.T) map[string]bool {
