@@ -79,7 +79,7 @@ linters:
         pki:
           list-mode: strict
           files: ["**/internal/lib/pki/*.go", "!**/hack/cluster/**", "!$test"]
-          allow: [$gostd]
+          allow: [$gostd, github.com/quorate/quorate/internal/lib/usertext]
         control:
           list-mode: strict
           files: ["**/internal/member/memberapi/*.go", "!$test"]
@@ -202,7 +202,12 @@ linters:
         snapshot:
           list-mode: strict
           files: ["**/internal/backup/backupformat/*.go", "!$test"]
-          allow: [$gostd, github.com/quorate/quorate/internal/lib/advice, github.com/quorate/quorate/internal/lib/etcd, github.com/quorate/quorate/internal/lib/timeline]
+          allow:
+            - $gostd
+            - github.com/quorate/quorate/internal/lib/advice
+            - github.com/quorate/quorate/internal/lib/etcd
+            - github.com/quorate/quorate/internal/lib/timeline
+            - github.com/quorate/quorate/internal/lib/usertext
           deny:
             - {pkg: os, desc: "what a backup is stays pure"}
             - {pkg: net, desc: "what a backup is stays pure"}

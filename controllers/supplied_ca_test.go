@@ -43,6 +43,7 @@ func TestSuppliedCAIsKept(t *testing.T) {
 		"expired":         {newSuppliedCA(t, func(c *x509.Certificate) { c.NotAfter = time.Now().Add(-time.Minute) }), "expired at"},
 		"no bundle":       {withKey(pki.KeyBundle, nil), "ca.crt is missing"},
 		"wrong key":       {withKey(pki.KeyPrivateKey, newSuppliedCA(t, nil)[pki.KeyPrivateKey]), "does not match"},
+		"passphrase":      {withKey(pki.KeyPrivateKey, pem.EncodeToMemory(&pem.Block{Type: "ENCRYPTED PRIVATE KEY"})), "has a passphrase"},
 		"too large":       {withKey("notes", make([]byte, bounds.MaxSecretBytes)), "larger than"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/stream"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/lib/usertext"
 )
 
 // loadSigningKey returns the key that signs manifests: that of the store, or else a key derived from the Job's UID.
@@ -27,7 +28,7 @@ func (o *operation) loadSigningKey() (ed25519.PrivateKey, error) {
 		}
 		return nil, nil
 	}
-	text, err := os.ReadFile(filepath.Join(o.Paths.Signing, backupformat.KeyPrivateKey))
+	text, err := usertext.ReadFile(filepath.Join(o.Paths.Signing, backupformat.KeyPrivateKey))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, backupformat.BadKey.Errorf("the Secret that signing.secretName names does not exist, or lacks the key private-key")
 	} else if err != nil {
@@ -53,7 +54,7 @@ func (o *operation) loadTrustedKeys() (keys []ed25519.PublicKey, _ error) {
 	if o.Paths.Signing == "" {
 		return keys, nil
 	}
-	if text, err := os.ReadFile(filepath.Join(o.Paths.Signing, backupformat.KeyPublicKeys)); err == nil && len(text) > 0 {
+	if text, err := usertext.ReadFile(filepath.Join(o.Paths.Signing, backupformat.KeyPublicKeys)); err == nil && len(text) > 0 {
 		former, err := backupformat.ParsePublicKeys(text)
 		if err != nil {
 			return nil, backupformat.BadKey.Errorf("the key public-keys in the Secret that signing.secretName names is invalid: %w", err)
@@ -88,7 +89,7 @@ func (o *operation) loadAgeKeys(encrypt bool) (recipients stream.Recipients, ide
 	if o.Paths.Age == "" {
 		return recipients, identities, nil
 	}
-	text, err := os.ReadFile(filepath.Join(o.Paths.Age, backupformat.KeyRecipients))
+	text, err := usertext.ReadFile(filepath.Join(o.Paths.Age, backupformat.KeyRecipients))
 	switch {
 	case encrypt && err != nil:
 		return recipients, identities, invalidAgeKeyError("recipients", err)
@@ -97,7 +98,7 @@ func (o *operation) loadAgeKeys(encrypt bool) (recipients stream.Recipients, ide
 			return recipients, identities, invalidAgeKeyError("recipients", err)
 		}
 	}
-	text, err = os.ReadFile(filepath.Join(o.Paths.Age, backupformat.KeyIdentities))
+	text, err = usertext.ReadFile(filepath.Join(o.Paths.Age, backupformat.KeyIdentities))
 	if errors.Is(err, fs.ErrNotExist) {
 		return recipients, identities, nil
 	}

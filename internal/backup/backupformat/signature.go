@@ -8,6 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/quorate/quorate/internal/lib/usertext"
 )
 
 // Sign sets the signature, which covers the backup's name, cluster, timeline, creation time, content and verification. An
@@ -43,6 +45,10 @@ func (m Manifest) signedPayload() []byte {
 
 // ParsePrivateKey parses an Ed25519 key in PKCS #8 PEM, as written by `openssl genpkey -algorithm ed25519`.
 func ParsePrivateKey(text []byte) (ed25519.PrivateKey, error) {
+	if err := usertext.CheckPEM(text); err != nil {
+		return nil, err
+	}
+
 	block, _ := pem.Decode(text)
 	if block == nil {
 		return nil, errors.New("the private key is not PEM, as openssl genpkey -algorithm ed25519 writes it")
@@ -57,11 +63,16 @@ func ParsePrivateKey(text []byte) (ed25519.PrivateKey, error) {
 
 // ParsePublicKeys parses one or more Ed25519 keys in PKIX PEM, as written by `openssl pkey -pubout`.
 func ParsePublicKeys(text []byte) (keys []ed25519.PublicKey, _ error) {
-	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+	blocks, err := usertext.ParsePEM(text)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, block := range blocks {
 		parsed, err := x509.ParsePKIXPublicKey(block.Bytes)
 		key, ok := parsed.(ed25519.PublicKey)
 		if err != nil || !ok {
-			return nil, errors.New("the public key is not an Ed25519 key")
+			return nil, fmt.Errorf("the public key at line %d is not an Ed25519 key", block.Line)
 		}
 		keys = append(keys, key)
 	}

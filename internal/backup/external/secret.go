@@ -3,15 +3,14 @@
 package external
 
 import (
-	"bytes"
 	"crypto/tls"
 	"crypto/x509"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/internal/lib/etcdclient"
+	"github.com/quorate/quorate/internal/lib/usertext"
 )
 
 // Keys lists the keys of the Secret that the Job reads.
@@ -23,6 +22,12 @@ type Secret map[string][]byte
 // Check returns an error if the Secret is incomplete, or does not allow one of the endpoints. It parses no
 // certificate, and quotes no value: the author of a backup may lack permission to read the Secret.
 func (s Secret) Check(endpoints []string) error {
+	for _, key := range []string{"endpoints", "stores", "username", "password", "serverName"} {
+		if err := usertext.Check(s.value(key)); err != nil {
+			return fmt.Errorf("%s: %w", key, err)
+		}
+	}
+
 	allowed := s.Endpoints()
 	for _, endpoint := range endpoints {
 		if !slices.Contains(allowed, endpoint) {
@@ -52,13 +57,13 @@ func (s Secret) Endpoints() []string { return s.list("endpoints") }
 func (s Secret) Stores() []string { return s.list("stores") }
 
 func (s Secret) list(key string) []string {
-	return strings.Fields(strings.ReplaceAll(string(s[key]), ",", " "))
+	return strings.Fields(strings.ReplaceAll(string(s.value(key)), ",", " "))
 }
 
 func (s Secret) has(key string) bool { return len(s[key]) > 0 }
 
-// value drops final line ends. A shell's $(...) around a terminal's output leaves a lone CR, which is invalid in PEM.
-func (s Secret) value(key string) []byte { return bytes.TrimRight(s[key], "\r\n") }
+// value returns the text of a key without final line ends. A shell's $(...) around a terminal's output leaves a lone CR, which is invalid in PEM.
+func (s Secret) value(key string) []byte { return usertext.TrimLineEnds(usertext.Decode(s[key])) }
 
 // Target returns the settings for a connection to the endpoints, if the Secret allows them.
 func (s Secret) Target(endpoints []string) (etcdclient.Target, error) {
@@ -67,14 +72,15 @@ func (s Secret) Target(endpoints []string) (etcdclient.Target, error) {
 	}
 	config := &tls.Config{MinVersion: tls.VersionTLS12, ServerName: string(s.value("serverName"))} // etcd's client ignores it for an http:// endpoint.
 	if s.has("ca.crt") {
-		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(s.value("ca.crt")) {
-			return etcdclient.Target{}, errors.New("ca.crt contains no certificate")
+		config.RootCAs = x509.NewCertPool()
+		if err := usertext.AddCertificates(config.RootCAs, s.value("ca.crt")); err != nil {
+			return etcdclient.Target{}, fmt.Errorf("ca.crt: %w", err)
 		}
 	}
 	if s.has("tls.crt") {
-		pair, err := tls.X509KeyPair(s.value("tls.crt"), s.value("tls.key"))
+		pair, err := usertext.ParseKeyPair("tls.crt", s.value("tls.crt"), "tls.key", s.value("tls.key"))
 		if err != nil {
-			return etcdclient.Target{}, fmt.Errorf("tls.crt and tls.key: %w", err)
+			return etcdclient.Target{}, err
 		}
 		// By default, Go withholds a certificate of another CA, and etcd's error would say that there is none.
 		config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &pair, nil }

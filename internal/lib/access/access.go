@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/lib/usertext"
 )
 
 // SecretName returns the name of the Secret that holds the client certificate.
@@ -58,6 +59,6 @@ func readSecret(ctx context.Context, reader client.Reader, c *v1alpha1.EtcdClust
 		return nil, fmt.Errorf("read the cluster's TLS Secret %s: %w", name, err)
 	}
 	content := pki.Content{}
-	maps.Copy(content, secret.Data)
+	maps.Copy(content, usertext.DecodeSecret(secret.Data))
 	return content, nil
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/test/savedtext"
 )
 
 // fakeSecretReader serves the Secrets of a namespace, and denies access to the one named in forbidden.
@@ -111,4 +112,19 @@ func TestUserWithSecretRefs(t *testing.T) {
 			t.Errorf("with the password %q: %+v, %v", password, got, err)
 		}
 	}
+}
+
+func TestSavedText(t *testing.T) {
+	texts, err := pki.NewCA(pki.Plan{Cluster: "demo"}, pki.ClientCA, time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := &v1alpha1.EtcdCluster{}
+	c.Spec.TLS.SecretRefs = &v1alpha1.SecretReferences{Server: "saved", Client: "saved"}
+
+	savedtext.Run(t, func(t *testing.T, save savedtext.Form) {
+		if _, err := TLS(t.Context(), fakeSecretReader{contents: map[string]pki.Content{"saved": save.Secret(texts)}}, c); err != nil {
+			t.Error(err)
+		}
+	})
 }

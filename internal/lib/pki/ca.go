@@ -41,7 +41,7 @@ type signingCA struct {
 
 // parseCA parses a CA Secret. It returns an error if the CA cannot sign.
 func parseCA(c Content, now time.Time) (*signingCA, error) {
-	if err := c.requireKeys(KeyCert, KeyPrivateKey, KeyBundle); err != nil {
+	if err := c.requirePEM(KeyCert, KeyPrivateKey, KeyBundle); err != nil {
 		return nil, err
 	}
 	pair, err := c.parseKeyPair(KeyCert, KeyPrivateKey)

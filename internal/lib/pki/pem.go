@@ -11,6 +11,8 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
+
+	"github.com/quorate/quorate/internal/lib/usertext"
 )
 
 const (
@@ -33,6 +35,17 @@ func (c Content) requireKeys(keys ...string) error {
 		}
 	}
 	return errors.Join(errs...)
+}
+
+// requirePEM is requireKeys for a Secret that a user may have written. It also refuses the blocks that parseCertificates would skip.
+// The copies that members and the operator already use are not checked, so that they keep working while their source is corrected.
+func (c Content) requirePEM(keys ...string) error {
+	for _, key := range keys {
+		if err := usertext.CheckPEM(c[key]); err != nil {
+			return fmt.Errorf("%s: %w", key, err)
+		}
+	}
+	return c.requireKeys(keys...)
 }
 
 // parseKeyPair parses a certificate and its private key, and checks that they match.

@@ -143,7 +143,7 @@ var usageNames = map[x509.ExtKeyUsage]string{x509.ExtKeyUsageClientAuth: "client
 
 // parseChain parses a source: the leaf and its intermediates in tls.crt, and the CAs in ca.crt.
 func (c Content) parseChain() (chain, trusted []*x509.Certificate, err error) {
-	if err := c.requireKeys(KeyCert, KeyPrivateKey, KeyBundle); err != nil {
+	if err := c.requirePEM(KeyCert, KeyPrivateKey, KeyBundle); err != nil {
 		return nil, nil, err
 	}
 	if chain, err = c.parseCertificates(KeyCert); err != nil {

@@ -105,6 +105,18 @@ func TestBadSources(t *testing.T) {
 			func(_ *testing.T, _ fakeIssuer, s secretsMap) { s[pki.PeerSource]["tls.crt"] = []byte("x") },
 			pki.PeerSource, pki.Malformed, "tls.crt: holds no certificate",
 		},
+		"damaged bundle": {
+			func(_ *testing.T, _ fakeIssuer, s secretsMap) {
+				s[pki.PeerSource]["ca.crt"] = slices.Concat([]byte(" "), s[pki.ServerSource]["ca.crt"], s[pki.PeerSource]["ca.crt"])
+			},
+			pki.PeerSource, pki.Malformed, "ca.crt: line 1 must start with -----BEGIN",
+		},
+		"passphrase": {
+			func(_ *testing.T, _ fakeIssuer, s secretsMap) {
+				s[pki.PeerSource]["tls.key"] = bytes.ReplaceAll(s[pki.PeerSource]["tls.key"], []byte("PRIVATE"), []byte("ENCRYPTED PRIVATE"))
+			},
+			pki.PeerSource, pki.Malformed, "tls.key: the private key has a passphrase",
+		},
 		"another's key": {
 			func(_ *testing.T, _ fakeIssuer, s secretsMap) {
 				s[pki.PeerSource]["tls.key"] = s[pki.ServerSource]["tls.key"]

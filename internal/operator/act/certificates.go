@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/lib/usertext"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -50,7 +51,7 @@ func (a *Actor) readSecrets(ctx context.Context, s *Scope) (map[pki.Kind]pki.Con
 			return nil, nil, err
 		}
 		if secret != nil {
-			contents[kind], live[kind] = secret.Data, secret
+			contents[kind], live[kind] = usertext.DecodeSecret(secret.Data), secret
 		}
 	}
 	if err := a.readSourceSecrets(ctx, s, contents); err != nil {
@@ -129,7 +130,7 @@ func (a *Actor) readSourceSecrets(ctx context.Context, s *Scope, contents map[pk
 			return err
 		}
 		if secret != nil {
-			contents[kind] = secret.Data
+			contents[kind] = usertext.DecodeSecret(secret.Data)
 		}
 	}
 	if len(s.PKI.Sources) == 0 || s.PKI.CAsLoaded || a.checkNeverFormed(ctx, s.Cluster) == nil {

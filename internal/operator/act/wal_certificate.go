@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/lib/usertext"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -18,7 +19,7 @@ func (a *Actor) issueWALCertificate(ctx context.Context, s *Scope, step action.I
 	if err != nil {
 		return err
 	}
-	content, err := pki.Issue(s.PKI, pki.WALTLS, map[pki.Kind]pki.Content{pki.ControlCA: ca.Data}, a.Now())
+	content, err := pki.Issue(s.PKI, pki.WALTLS, map[pki.Kind]pki.Content{pki.ControlCA: usertext.DecodeSecret(ca.Data)}, a.Now())
 	if err != nil {
 		return NotYetf("%w", err)
 	}

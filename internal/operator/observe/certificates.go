@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/lib/usertext"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -51,7 +52,7 @@ func (o *Observer) observeCertificates(ctx context.Context, c *v1alpha1.EtcdClus
 			hasForeignSecret = true
 			continue
 		}
-		res.Secrets[kind] = pki.Content(secret.Data)
+		res.Secrets[kind] = usertext.DecodeSecret(secret.Data)
 		if !resource.HasCommonMetadata(secret, c) {
 			res.Observation.SecretsToLabel = append(res.Observation.SecretsToLabel, secret.Name)
 		}

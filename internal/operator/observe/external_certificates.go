@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/lib/usertext"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -31,7 +32,7 @@ func (o *Observer) observeSourceSecrets(ctx context.Context, c *v1alpha1.EtcdClu
 			return err
 		}
 		if secret != nil {
-			res.Secrets[kind] = pki.Content(secret.Data)
+			res.Secrets[kind] = usertext.DecodeSecret(secret.Data)
 		}
 	}
 	return nil

@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/stream"
 	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/usertext"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -96,7 +97,7 @@ func (o *Observer) checkStoreSecrets(ctx context.Context, object *v1alpha1.EtcdB
 		if secret == nil {
 			return StoreSecrets{}, describeMissingStoreSecret(name, object.Name, store, required[name]), nil
 		}
-		data, err := backupformat.ResolveAliases(secret.Data)
+		data, err := backupformat.ResolveAliases(usertext.DecodeSecret(secret.Data))
 		secret = &corev1.Secret{ObjectMeta: secret.ObjectMeta, Data: data}
 		problem := checkSecretKeys(secret, store, required[name])
 		if err != nil {

@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/lib/usertext"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -42,7 +43,7 @@ func (p *pass) observeVersion(ctx context.Context) error {
 			return err
 		}
 		if secret != nil {
-			p.secrets[kind] = secret.Data
+			p.secrets[kind] = usertext.DecodeSecret(secret.Data)
 		}
 	}
 	p.caHash = pki.UserCAHash(p.secrets)

@@ -1,7 +1,7 @@
 package session
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/usertext"
 	"github.com/quorate/quorate/internal/plugin/exit"
 )
 
@@ -62,14 +63,22 @@ func (s *Session) ReadEtcdPassword(ctx context.Context) (string, error) {
 	var password []byte
 	var err error
 	if s.EtcdPasswordFile != "" {
-		password, err = os.ReadFile(s.EtcdPasswordFile)
+		password, err = usertext.ReadFile(s.EtcdPasswordFile)
 	} else {
 		password, err = s.promptForPassword(ctx)
 	}
-	if password = bytes.TrimRight(password, "\r\n"); err == nil && len(password) == 0 { // etcd's client would not log in.
-		err = exit.UsageErrorf("the password of etcd user %s is empty", s.EtcdUser)
+	if err != nil {
+		return "", err
 	}
-	return string(password), err
+
+	password = usertext.TrimLineEnds(password)
+	if len(password) == 0 { // etcd's client would not log in.
+		return "", exit.UsageErrorf("the password of etcd user %s is empty", s.EtcdUser)
+	}
+	if err := usertext.Check(password); err != nil {
+		return "", exit.UsageErrorf("%s: %v", cmp.Or(s.EtcdPasswordFile, "the password"), err)
+	}
+	return string(password), nil
 }
 
 func (s *Session) promptForPassword(ctx context.Context) ([]byte, error) {

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
-	"os"
 	"slices"
 	"strings"
 
@@ -21,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/diagnosis"
+	"github.com/quorate/quorate/internal/lib/usertext"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -151,14 +151,12 @@ func findFirst[T any](items []T, matches func(T) bool) *T {
 }
 
 func (inv *Inventory) addFile(in io.Reader, file string) error {
-	if file != "-" {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			return err
-		}
-		in = bytes.NewReader(text)
+	text, err := usertext.ReadFileOrStdin(file, in)
+	if err != nil {
+		return err
 	}
-	for decoder := yaml.NewYAMLToJSONDecoder(in); ; {
+
+	for decoder := yaml.NewYAMLToJSONDecoder(bytes.NewReader(text)); ; {
 		var document json.RawMessage
 		err := decoder.Decode(&document)
 		if errors.Is(err, io.EOF) {
@@ -186,5 +184,5 @@ func appendDecoded[T any](items *[]T, document []byte) error {
 	var item T
 	err := json.Unmarshal(document, &item)
 	*items = append(*items, item)
-	return err
+	return usertext.ExplainJSONError(err)
 }

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -19,6 +18,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/lib/usertext"
 	"github.com/quorate/quorate/internal/plugin/commands/importer/annotation"
 	"github.com/quorate/quorate/internal/plugin/commands/importer/source"
 	"github.com/quorate/quorate/internal/plugin/exit"
@@ -27,17 +27,13 @@ import (
 
 // readCluster returns the only EtcdCluster in a file, and ignores other objects. The file - is stdin.
 func readCluster(sess *session.Session, file string) (*v1alpha1.EtcdCluster, error) {
-	in := sess.In
-	if file != "-" {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			return nil, err
-		}
-		in = bytes.NewReader(text)
+	text, err := usertext.ReadFileOrStdin(file, sess.In)
+	if err != nil {
+		return nil, err
 	}
 
 	var clusters []json.RawMessage
-	for decoder := yaml.NewYAMLToJSONDecoder(in); ; {
+	for decoder := yaml.NewYAMLToJSONDecoder(bytes.NewReader(text)); ; {
 		var document json.RawMessage
 		if err := decoder.Decode(&document); errors.Is(err, io.EOF) {
 			break
@@ -56,7 +52,7 @@ func readCluster(sess *session.Session, file string) (*v1alpha1.EtcdCluster, err
 	strict.DisallowUnknownFields()
 	switch err := strict.Decode(c); {
 	case err != nil:
-		return nil, err
+		return nil, usertext.ExplainJSONError(err)
 	case c.Namespace != "" && c.Namespace != sess.Namespace:
 		return nil, fmt.Errorf("its EtcdCluster is in the namespace %s, not in %s. Add -n %[1]s", c.Namespace, sess.Namespace)
 	case c.Spec.Paused || c.Spec.Hibernated:

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/usertext"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -84,6 +85,7 @@ func rotateSecret(ctx context.Context, sess *session.Session, name string) error
 	if err != nil {
 		return err
 	}
+	secret.Data = usertext.DecodeSecret(secret.Data) // New keys are appended in UTF-8.
 	rotated, err := keySet(secret.Data).rotate()
 	if err != nil {
 		return fmt.Errorf("the Secret %s is unchanged: %w", name, err)

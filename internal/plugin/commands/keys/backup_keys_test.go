@@ -18,6 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/stream"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
+	"github.com/quorate/quorate/test/savedtext"
 )
 
 // TestCreateAndRotate verifies that no step loses a key that an earlier backup needs.
@@ -90,4 +91,24 @@ func TestRotateRefuses(t *testing.T) {
 			t.Errorf("with only %s: got %d keys and the error %v", name, len(k), err)
 		}
 	}
+}
+
+// TestSavedText verifies that a rotation keeps the former identity, whatever its encoding.
+func TestSavedText(t *testing.T) {
+	savedtext.Run(t, func(t *testing.T, save savedtext.Form) {
+		sess := plugintest.NewSession(t, nil)
+		plugintest.Must(t, createSecret(t.Context(), sess, "keys"))
+		secret, err := getSecret(t.Context(), sess, "keys")
+		plugintest.Must(t, err)
+		former := strings.Fields(string(secret.Data[backupformat.KeyRecipients]))
+		secret.Data = save.Secret(secret.Data)
+		plugintest.Must(t, sess.Update(t.Context(), secret))
+
+		plugintest.Must(t, rotateSecret(t.Context(), sess, "keys"))
+		secret, err = getSecret(t.Context(), sess, "keys")
+		plugintest.Must(t, err)
+		if identities, err := stream.ParseIdentities(secret.Data[backupformat.KeyIdentities]); err != nil || !identities.Match(former) {
+			t.Errorf("the former identity is lost: %v", err)
+		}
+	})
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/external"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/lib/usertext"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
@@ -36,7 +37,7 @@ type secretDefaults struct {
 func readSecret(ctx context.Context, sess *session.Session, name string) (map[string][]byte, error) {
 	secret := &corev1.Secret{}
 	err := sess.Get(ctx, client.ObjectKey{Namespace: sess.Namespace, Name: name}, secret)
-	return secret.Data, err
+	return usertext.DecodeSecret(secret.Data), err
 }
 
 func (c Credentials) load(ctx context.Context, sess *session.Session, defaults secretDefaults) (external.Secret, error) {
