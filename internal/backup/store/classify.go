@@ -36,6 +36,7 @@ var (
 	errStalled     = errors.New("timed out")
 
 	errOversizedAnswer = errors.New("the answer is too large")
+	errServerSpeaksTLS = errors.New("the endpoint has http://, but the server speaks TLS")
 )
 
 // translateError converts an SDK error into an *Error that is safe to show to the user. op is the verb of the message.
@@ -48,9 +49,12 @@ func (s *Store) translateError(op, key string, err error) error {
 		// No byte was ever transferred, so the store is unreachable and was not interrupted.
 		f.reason = Unreachable
 	}
-	if f.reason == NotFound && (op == opWrite || key == "" || op == opList) {
-		// A write or a listing needs no existing object, so the bucket must be missing.
+	needsNoObject := op == opWrite || op == opList || key == ""
+	if f.reason == NotFound && needsNoObject {
 		f.reason = WrongBucket
+		if s.location.endpointNamesBucket() { // The server has found the bucket, and taken its second mention for an object.
+			f = fault{reason: BadLocation}.because("the endpoint must not contain the bucket's name, which the store's URL already has", advice.SetStoreEndpoint)
+		}
 	}
 	e := &Error{Reason: f.reason, Message: fmt.Sprintf("cannot %s %s, because %s", op, s.URL(key), s.describeFault(f))}
 	for _, ctxErr := range []error{context.Canceled, context.DeadlineExceeded} {
@@ -118,7 +122,7 @@ func classify(err error) fault {
 	if errno, ok := errors.AsType[syscall.Errno](err); ok {
 		return fault{reason: Unknown, detail: errno.Error()}
 	}
-	return fault{reason: Unknown, detail: fmt.Sprintf("%T", rootCause(err))}
+	return fault{reason: Unknown} // The text of an unknown error may quote a server that is no store.
 }
 
 // classifyMissingIdentity tells a metadata server that refuses, as it does without a binding for Workload Identity, from an absent one.
@@ -183,7 +187,10 @@ func classifyNetworkError(err error) fault {
 		return fault{reason: Unreachable, detail: rootCause(opErr).Error()}.because("the proxy cannot be reached", advice.CheckStoreNetwork)
 	}
 	if errors.As(err, new(tls.RecordHeaderError)) || strings.Contains(err.Error(), "server gave HTTP response to HTTPS client") {
-		return fault{reason: Unreachable, isFinal: true}.because("the endpoint has https://, but the server does not speak TLS", advice.SetStoreEndpoint)
+		return fault{reason: BadLocation}.because("the endpoint has https://, but the server does not speak TLS", advice.SetStoreEndpoint)
+	}
+	if strings.Contains(err.Error(), errServerSpeaksTLS.Error()) { // Some SDKs keep only the text of an error.
+		return fault{reason: BadLocation}.because(errServerSpeaksTLS.Error(), advice.SetStoreEndpoint)
 	}
 	if dnsErr, ok := errors.AsType[*net.DNSError](err); ok {
 		return fault{reason: Unreachable, cause: "DNS gives no address for " + bounds.SanitizeText(dnsErr.Name), detail: dnsErr.Err}

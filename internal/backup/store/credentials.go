@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -9,13 +10,13 @@ import (
 	"io/fs"
 	"maps"
 	"net/url"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/usertext"
 )
 
 // The keys of a Secret with credentials.
@@ -55,7 +56,7 @@ func readCredentials(dir string) (secretFiles, error) {
 		fileAccessKey, fileSecretKey, fileSessionToken, fileGCS, fileAccountName, fileAccountKey, fileSAS, fileCA, fileEndpoint,
 		fileEncryption, fileKMSKeyID, fileHTTPSProxy, fileHTTPProxy, fileNoProxy, fileRegion,
 	}, maps.Keys(backupformat.KeyAliases)) {
-		text, err := os.ReadFile(filepath.Join(dir, name))
+		text, err := usertext.ReadFile(filepath.Join(dir, name))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
@@ -63,16 +64,36 @@ func readCredentials(dir string) (secretFiles, error) {
 			return c, newSecretError("has the unreadable key %s (%v)", name, errors.Unwrap(err))
 		}
 		// Provisioners write an empty session token for permanent credentials.
-		if text = bytes.TrimSpace(text); len(text) == 0 && backupformat.KeyAliases[name] != fileSessionToken || len(text) > maxCredentialBytes {
+		value := bytes.TrimSpace(text)
+		if len(value) == 0 && backupformat.KeyAliases[name] != fileSessionToken || len(value) > maxCredentialBytes {
 			return c, newSecretError("has an empty or oversized key %s", name)
 		}
-		c[name] = text
+		if err := checkValue(cmp.Or(backupformat.KeyAliases[name], name), value); err != nil {
+			return c, newSecretError("has an invalid key %s: %v", name, err)
+		}
+		c[name] = value
 	}
 	c, err := backupformat.ResolveAliases(c)
 	if err != nil {
 		return nil, newSecretError("is ambiguous, because %v", err)
 	}
 	return c, nil
+}
+
+// checkValue returns an error for a value that no request could carry.
+func checkValue(key string, text []byte) error {
+	if key == fileCA { // loadRootCAs checks it, and names the line.
+		return nil
+	}
+	if err := usertext.Check(text); err != nil {
+		return err
+	}
+
+	mayHaveLines := key == fileGCS || key == fileAccountKey || key == fileNoProxy // JSON, base64 and a list
+	if !mayHaveLines && bytes.ContainsAny(text, "\r\n") {
+		return errors.New("it has more than one line")
+	}
+	return nil
 }
 
 // newSecretError reports a fault of the Secret that new credentials would not cure.

@@ -56,6 +56,12 @@ type location struct {
 	endpoint string
 }
 
+// endpointNamesBucket reports whether the endpoint is the bucket's URL, as some consoles show it, and not that of the service.
+func (l location) endpointNamesBucket() bool {
+	u, err := url.Parse(l.endpoint)
+	return err == nil && (strings.HasSuffix(u.Path, "/"+l.bucket) || strings.HasPrefix(u.Host, l.bucket+"."))
+}
+
 func parseLocation(o Options) (location, error) {
 	// The error does not quote an invalid URL, which may contain a password.
 	u, err := url.Parse(o.URL)

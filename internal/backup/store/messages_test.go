@@ -39,6 +39,9 @@ func TestMessages(t *testing.T) {
 		{serve(507, "XMinioStorageFull", "", ""), "the store has no space or quota left (HTTP 507 XMinioStorageFull)", ""},
 		{"http://" + freeport.Address(t), "the connection cannot be established (connection refused)", ""},
 		{strings.Replace(serve(200, "", "", ""), "http", "https", 1), "the endpoint has https://, but the server does not speak TLS", "SetStoreEndpoint"},
+		{strings.Replace(untrusted.URL, "https", "http", 1), "the endpoint has http://, but the server speaks TLS", "SetStoreEndpoint"},
+		{serve(404, "NoSuchKey", "", "") + "/bucket/", "the endpoint must not contain the bucket's name, which the store's URL already has", "SetStoreEndpoint"},
+		{serve(404, "NoSuchBucket", "", "") + "/s3", "the server finds no such bucket (HTTP 404 NoSuchBucket)", ""},
 		{untrusted.URL, "the server's certificate is not trusted (certificate signed by unknown authority)", ""},
 	} {
 		o := Options{URL: "s3://bucket", Endpoint: c.endpoint, Credentials: newSecretDir(t, s3SecretFiles(""))}
@@ -46,6 +49,9 @@ func TestMessages(t *testing.T) {
 		err, want := s.Check(t.Context()), "cannot list "+s.URL("")+", because "+c.cause
 		if got := strings.Join(backupformat.AdviceOf(err), " "); err == nil || err.Error() != want || got != c.advice {
 			t.Errorf("got  %v [%s]\nwant %s [%s]", err, got, want, c.advice)
+		}
+		if c.advice == "SetStoreEndpoint" && IsTransient(err) {
+			t.Errorf("a Job would retry: %v", err)
 		}
 	}
 }

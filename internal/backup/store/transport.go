@@ -8,11 +8,15 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"time"
 
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/bulkconn"
+	"github.com/quorate/quorate/internal/lib/usertext"
 )
 
 const (
@@ -62,6 +66,9 @@ func newHTTPClient(o Options, creds secretFiles, bytesTransferred *atomic.Int64)
 // maxErrorBodyBytes limits the body of an error response, which the SDKs read into memory.
 const maxErrorBodyBytes = 64 << 10
 
+// needsTLSPattern matches what the servers of Go, nginx and Apache answer to plain HTTP on a port with TLS.
+var needsTLSPattern = regexp.MustCompile(`HTTP request to an HTTPS server|HTTP request was sent to HTTPS port|plain HTTP to an SSL-enabled server`)
+
 // guardedTransport prepares error responses for the SDKs.
 type guardedTransport struct{ *http.Transport }
 
@@ -78,6 +85,10 @@ func (t guardedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	body, _ := io.ReadAll(io.LimitReader(response.Body, maxErrorBodyBytes)) // the status is useful without the body too
 	_ = response.Body.Close()
+	if r.URL.Scheme == "http" && response.StatusCode == http.StatusBadRequest && needsTLSPattern.Match(body) {
+		return nil, errServerSpeaksTLS
+	}
+
 	_, authorization, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	text := newRedactor(append(strings.Fields(authorization), r.Header.Get("X-Amz-Security-Token"))).Replace(string(body))
 	response.Body, response.ContentLength = io.NopCloser(strings.NewReader(text)), int64(len(text))
@@ -105,8 +116,8 @@ func loadRootCAs(extraPEM []byte) (*x509.CertPool, error) {
 	if err != nil {
 		pool = x509.NewCertPool()
 	}
-	if !pool.AppendCertsFromPEM(extraPEM) {
-		return nil, newLocationError("the key ca.crt in the store's Secret has no certificate in PEM")
+	if err := usertext.AddCertificates(pool, extraPEM); err != nil {
+		return nil, backupformat.Advise(newLocationError("the store's Secret has an invalid key ca.crt: "+err.Error()), advice.TrustStoreCA)
 	}
 	return pool, nil
 }
