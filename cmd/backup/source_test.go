@@ -98,7 +98,7 @@ func TestExternalEtcd(t *testing.T) {
 		"no user":           {guarded, login("", ""), backupformat.SourceRefused, "etcd rejects the user"},
 		"not root":          {guarded, login("reader", realetcd.Password), backupformat.SourceRefused, "permission denied"},
 		"wrong host":        {byName(secure.ClientURL), certs, backupformat.NoMember, "x509"},
-		"no certificate":    {secure.ClientURL, data{"endpoints": secure.ClientURL, "ca.crt": certs["ca.crt"]}, backupformat.NoMember, "remote error: tls"},
+		"no certificate":    {secure.ClientURL, data{"endpoints": secure.ClientURL, "ca.crt": certs["ca.crt"]}, backupformat.NoMember, "reject this client"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			code := 0

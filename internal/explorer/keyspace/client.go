@@ -88,8 +88,8 @@ const streamWindowBytes = 64 << 10
 // maxResponseBytes fits any single value, or a batch of many keys.
 const maxResponseBytes = 64 << 20
 
-// Open connects to a cluster and selects the member that serves reads. It returns ErrCertificate if the members reject
-// the client certificate. The caller must close the Client.
+// Open connects to a cluster and selects the member that serves reads. It returns an error of package tlsprobe if the TLS
+// settings do not fit the members. The caller must close the Client.
 func Open(ctx context.Context, target Target) (*Client, error) {
 	if len(target.Endpoints) == 0 {
 		return nil, errors.New("no endpoint is specified")
@@ -111,7 +111,7 @@ func Open(ctx context.Context, target Target) (*Client, error) {
 		c.members = append(c.members, m)
 	}
 	if len(c.members) == 0 {
-		return nil, cmp.Or(checkCertificateAccepted(ctx, target), lastErr)
+		return nil, cmp.Or(findTLSMistake(ctx, target), lastErr)
 	}
 	// This client comes last: with a password, it waits for unreachable members and reports only a timeout.
 	if c.clusterClient, lastErr = newEtcdClient(target, clientv3.Config{Endpoints: target.Endpoints}); lastErr != nil {
@@ -119,7 +119,7 @@ func Open(ctx context.Context, target Target) (*Client, error) {
 		return nil, lastErr
 	}
 	if !slices.ContainsFunc(c.Members(ctx), Member.isReachable) {
-		if err := checkCertificateAccepted(ctx, target); err != nil {
+		if err := findTLSMistake(ctx, target); err != nil {
 			c.Close()
 			return nil, err
 		}

@@ -7,13 +7,14 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"os"
 	"strings"
 
 	"github.com/spf13/pflag"
 
 	"github.com/quorate/quorate/internal/explorer"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/lib/tlsprobe"
+	"github.com/quorate/quorate/internal/lib/usertext"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
@@ -65,12 +66,27 @@ func (o *Options) ResolveEndpoints(ctx context.Context, sess *session.Session) (
 		Target: o.newTarget("etcd", strings.Join(external.endpoints, ", ")),
 		Connect: func(ctx context.Context) (*keyspace.Client, error) {
 			client, err := keyspace.Open(ctx, target)
-			if errors.Is(err, keyspace.ErrCertificate) {
-				err = fmt.Errorf("%w. Run this command again with --cert and --key for a certificate signed by a CA that etcd trusts", err)
-			}
-			return client, err
+			return client, adviseTLSFlags(err)
 		},
 	}, nil
+}
+
+// adviseTLSFlags adds the flags that cure a mistake in the TLS settings. It returns other errors unchanged.
+func adviseTLSFlags(err error) error {
+	var cure string
+	switch {
+	case errors.Is(err, tlsprobe.ErrClientCertificate):
+		cure = "--cert and --key for a certificate signed by a CA that etcd trusts"
+	case errors.Is(err, tlsprobe.ErrServerCertificate):
+		cure = "--cacert for the CA that signed it, and with a host in --endpoints that it is valid for"
+	case errors.Is(err, tlsprobe.ErrServerSpeaksTLS):
+		cure = "https:// and --cacert, and with --cert and --key if etcd requires a client certificate"
+	case errors.Is(err, tlsprobe.ErrServerLacksTLS):
+		cure = "http://, and without --cacert, --cert and --key"
+	default:
+		return err
+	}
+	return fmt.Errorf("%w. Run this command again with %s", err, cure)
 }
 
 // parseURLs returns the endpoints as the full URLs that the explorer and clientv3 need. As with etcdctl, the user may
@@ -104,20 +120,20 @@ func (o *Options) loadTLS() (*tls.Config, error) {
 	}
 	config := &tls.Config{MinVersion: tls.VersionTLS12}
 	if o.cacert != "" {
-		text, err := os.ReadFile(o.cacert)
+		text, err := usertext.ReadFile(o.cacert)
 		if err != nil {
 			return nil, err
 		}
 		config.RootCAs = x509.NewCertPool()
-		if !config.RootCAs.AppendCertsFromPEM(text) {
-			return nil, fmt.Errorf("%s contains no PEM certificate", o.cacert)
+		if err := usertext.AddCertificates(config.RootCAs, text); err != nil {
+			return nil, fmt.Errorf("%s: %w", o.cacert, err)
 		}
 	}
 	if (o.cert == "") != (o.key == "") {
 		return nil, exit.UsageErrorf("--cert and --key must be specified together")
 	}
 	if o.cert != "" {
-		pair, err := tls.LoadX509KeyPair(o.cert, o.key)
+		pair, err := usertext.ReadKeyPair(o.cert, o.key)
 		if err != nil {
 			return nil, fmt.Errorf("read the client certificate: %w", err)
 		}

@@ -10,6 +10,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/lib/tlsprobe"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -60,7 +61,7 @@ func TestCertificates(t *testing.T) {
 		return target.Connect(t.Context())
 	}
 	for name, certDir := range map[string]string{"none": "", "that of another cluster": untrustedDir} {
-		if _, err := connect(certDir); !errors.Is(err, keyspace.ErrCertificate) || !strings.Contains(err.Error(), "--cert and --key") {
+		if _, err := connect(certDir); !errors.Is(err, tlsprobe.ErrClientCertificate) || !strings.Contains(err.Error(), "--cert and --key") {
 			t.Errorf("with %s: %v", name, err)
 		}
 	}
