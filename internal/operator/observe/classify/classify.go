@@ -36,6 +36,7 @@ var apiPatterns = []pattern{
 
 // connectionPatterns match errors of Go's net and crypto/tls. A TLS alert from the peer has no exported type.
 var connectionPatterns = []pattern{
+	{"tls: expired certificate", state.CauseCertificateTime}, // also the alert for one that is not valid yet
 	{"tls: ", state.CauseTLSHandshake},
 	{"connection refused", state.CauseConnectionRefused},
 }

@@ -54,6 +54,7 @@ func WrongCertificatesNote(c *state.Cluster, d decision.Decision) (n decision.No
 	suspects := list.Filter(c.Members, func(m state.Member) bool {
 		return m.Pod == state.PodRunning && (!c.Etcd.QuorumReadOK || !m.IsHealthy())
 	})
+	onOtherClock := list.Filter(suspects, func(m state.Member) bool { return hasOtherClock(c, m) })
 	staleInPod := list.Filter(suspects, func(m state.Member) bool { return m.Trust == state.TrustPending || m.FailsTLSHandshake() })
 	staleInEtcd := list.Filter(suspects, func(m state.Member) bool { return m.Trust == state.TrustOnDisk })
 	// During a rotation, members have older certificates for a while, and those are still trusted.
@@ -63,6 +64,10 @@ func WrongCertificatesNote(c *state.Cluster, d decision.Decision) (n decision.No
 		n.Message, n.Blocks = reportCAMismatch(c).Message.AsNote(), true
 	case rotating && slices.ContainsFunc(c.ExpectedMembers(), func(m state.Member) bool { return m.Pod != state.PodRunning || m.Problem != nil }):
 		// The cause is the pod, not its certificates.
+	case len(onOtherClock) > 0:
+		n.Message = n.Note(fmt.Sprintf("The certificates are valid by the operator's clock, but not yet or no longer on the nodes of %s, so the clocks differ",
+			list.Join(state.MemberNames(onOtherClock)))).Advise(advice.SynchronizeClocks)
+		n.IsBestAdvice = true
 	case len(staleInPod) > 0:
 		n.Message = n.Note(fmt.Sprintf("The pods of %s seem to have earlier certificates than their Secret", list.Join(state.MemberNames(staleInPod))),
 			propagationNote).Advise(reloadAdvice(c, staleInPod))
@@ -72,6 +77,13 @@ func WrongCertificatesNote(c *state.Cluster, d decision.Decision) (n decision.No
 		n.IsBestAdvice = !rotating
 	}
 	return n
+}
+
+// hasOtherClock reports whether a member rejects the dates of a certificate that is valid by the operator's clock.
+func hasOtherClock(c *state.Cluster, m state.Member) bool {
+	certs := c.Certificates
+	isValidForOperator := !certs.OperatorLockedOut && (len(certs.SecretsToIssue) == 0 || certs.StillValid)
+	return isValidForOperator && m.Agent == nil && m.AgentFailure.Cause == state.CauseCertificateTime
 }
 
 // SplitTrustNote is for a member that restarted with different CAs than its peers and does not join. It is empty if there is

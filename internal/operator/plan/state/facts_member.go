@@ -51,7 +51,7 @@ func (m Member) HasOutdatedCertificates() bool {
 
 // FailsTLSHandshake reports whether the pod answers, and it or the operator rejects the other's certificate.
 func (m Member) FailsTLSHandshake() bool {
-	return m.Agent == nil && m.AgentFailure.Cause == CauseTLSHandshake
+	return m.Agent == nil && (m.AgentFailure.Cause == CauseTLSHandshake || m.AgentFailure.Cause == CauseCertificateTime)
 }
 
 // SeemsToRestart reports whether the pod refuses connections and is not Ready. A firewall alone would leave the pod Ready.

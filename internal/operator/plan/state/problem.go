@@ -37,6 +37,8 @@ const (
 const (
 	CauseConnectionRefused Cause = "ConnectionRefused"
 	CauseTLSHandshake      Cause = "TLSHandshake"
+	// CauseCertificateTime means that the operator's certificate has expired or is not valid yet, by the member's clock.
+	CauseCertificateTime Cause = "CertificateTime"
 )
 
 // Failure is a failed request to the API server or to a member. The zero value means that nothing failed.
