@@ -217,7 +217,7 @@ func (b *CacheBudget) releaseOnDelete(ctx context.Context, caches cache.Cache) e
 	for _, kind := range append(managedKinds(), ownKinds...) {
 		informer, err := caches.GetInformer(ctx, kind)
 		if err != nil {
-			return fmt.Errorf("watch %T: %w", kind, err)
+			return fmt.Errorf("watch %s: %w", resource.KindOf(kind), err)
 		}
 		_, err = informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{DeleteFunc: func(deleted any) {
 			if tombstone, ok := deleted.(toolscache.DeletedFinalStateUnknown); ok {
@@ -230,7 +230,7 @@ func (b *CacheBudget) releaseOnDelete(ctx context.Context, caches cache.Cache) e
 			}
 		}})
 		if err != nil {
-			return fmt.Errorf("watch the deletion of %T: %w", kind, err)
+			return fmt.Errorf("watch the deletion of %s: %w", resource.KindOf(kind), err)
 		}
 	}
 	return nil

@@ -2,7 +2,6 @@ package controllers
 
 import (
 	"context"
-	"fmt"
 	"regexp"
 	"slices"
 	"sync"
@@ -14,6 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	toolscache "k8s.io/client-go/tools/cache"
 	ctrl "sigs.k8s.io/controller-runtime"
+
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // forbiddenNamespaces tracks the namespaces of --watch-namespaces in which the operator may not list some kind. The
@@ -46,7 +47,7 @@ func (f *forbiddenNamespaces) newInformer(
 			if options.ResourceVersion == "" && options.SendInitialEvents == nil {
 				// Force a new list. After the empty list, a watch would deliver the objects one by one, and not signal
 				// when the cache is complete.
-				return nil, apierrors.NewResourceExpired(fmt.Sprintf("%T has to be listed first", kind))
+				return nil, apierrors.NewResourceExpired(resource.KindOf(kind) + " has to be listed first")
 			}
 			return delegate.WatchWithContext(ctx, options)
 		},

@@ -106,7 +106,7 @@ func (a *Actor) Do(ctx context.Context, s *Scope, step action.Action) error {
 func (a *Actor) dispatch(ctx context.Context, s *Scope, step action.Action) error {
 	i := slices.IndexFunc(handlers, func(h actionHandler) bool { return h.actionType == reflect.TypeOf(step) })
 	if i < 0 {
-		return fmt.Errorf("unknown action %T", step)
+		return fmt.Errorf("unknown action %s", action.Describe(step).Name)
 	}
 	if !handlers[i].recordsIntent {
 		if err := a.recordIntent(ctx, s, step, func(*v1alpha1.EtcdClusterStatus) {}); err != nil {

@@ -23,7 +23,7 @@ func (a *Actor) getLive(ctx context.Context, key client.ObjectKey, into client.O
 		return false, nil
 	}
 	if err != nil {
-		return false, fmt.Errorf("read %T %s: %w", into, key.Name, err)
+		return false, fmt.Errorf("read %s %s: %w", resource.KindOf(into), key.Name, err)
 	}
 	return true, nil
 }

@@ -168,7 +168,7 @@ func New(config *rest.Config, options cache.Options) (cache.Cache, error) {
 	}
 	for _, index := range Indexes {
 		if err := informers.IndexField(context.Background(), index.Kind, index.Name, index.Extract); err != nil {
-			return nil, fmt.Errorf("index %T by %s: %w", index.Kind, index.Name, err)
+			return nil, fmt.Errorf("index %s by %s: %w", resource.KindOf(index.Kind), index.Name, err)
 		}
 	}
 	return indexedCache{informers}, nil

@@ -66,12 +66,12 @@ func (o *Observer) observeSurplusObjects(ctx context.Context, c *v1alpha1.EtcdCl
 	for _, unwanted := range surplus {
 		have := resource.EmptyLike(unwanted)
 		if err := o.CacheReader().Get(ctx, client.ObjectKeyFromObject(unwanted), have); client.IgnoreNotFound(err) != nil {
-			return fmt.Errorf("read %T %s: %w", have, unwanted.GetName(), err)
+			return fmt.Errorf("read %s %s: %w", resource.KindOf(have), unwanted.GetName(), err)
 		} else if err != nil {
 			continue
 		}
 		if ownership, _ := checkOwnership(have, c); ownership == state.ObjectCurrent {
-			res.Observation.Objects = append(res.Observation.Objects, state.Object{Kind: kindOf(unwanted), Name: unwanted.GetName(), State: state.ObjectUnneeded})
+			res.Observation.Objects = append(res.Observation.Objects, state.Object{Kind: resource.KindOf(unwanted), Name: unwanted.GetName(), State: state.ObjectUnneeded})
 		}
 	}
 	return nil
@@ -208,7 +208,7 @@ const readmissionInterval = time.Minute
 // compareObject compares a live object with the desired one. have is nil if the object does not exist.
 func (o *Observer) compareObject(c *v1alpha1.EtcdCluster, have, want client.Object) state.Object {
 	name := want.GetName()
-	object := state.Object{Kind: kindOf(want), Name: name, State: state.ObjectMissing, ClientsOnly: name == names.ClientService(c.Name)}
+	object := state.Object{Kind: resource.KindOf(want), Name: name, State: state.ObjectMissing, ClientsOnly: name == names.ClientService(c.Name)}
 	if have == nil {
 		return object
 	}
@@ -229,8 +229,6 @@ func (o *Observer) compareObject(c *v1alpha1.EtcdCluster, have, want client.Obje
 	}
 	return object
 }
-
-func kindOf(o client.Object) string { return o.GetObjectKind().GroupVersionKind().Kind }
 
 // describeForeignFields names a field that another client added to the pod template, or returns "". An added
 // container, for example, can keep a member from starting. The StatefulSet is read from the API server, because the

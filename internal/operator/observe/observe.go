@@ -289,7 +289,7 @@ func (o *Observer) getWithFallback(ctx context.Context, reader client.Reader, re
 		err = o.Live.Get(ctx, key, obj)
 	}
 	if client.IgnoreNotFound(err) != nil {
-		return false, fmt.Errorf("read %T %s: %w", obj, key, err)
+		return false, fmt.Errorf("read %s %s: %w", resource.KindOf(obj), key, err)
 	}
 	return err == nil, nil
 }

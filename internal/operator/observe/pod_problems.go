@@ -309,7 +309,7 @@ func (o *Observer) getLive(ctx context.Context, name string, obj client.Object) 
 		return false, nil
 	}
 	if err != nil {
-		return false, fmt.Errorf("read %T %s: %w", obj, name, err)
+		return false, fmt.Errorf("read %s %s: %w", resource.KindOf(obj), name, err)
 	}
 	return true, nil
 }

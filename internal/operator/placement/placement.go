@@ -14,6 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 const (
@@ -87,5 +89,5 @@ func visitAll[T runtime.Object](ctx context.Context, reader client.Reader, empty
 			return err
 		}
 	}
-	return fmt.Errorf("a %T has more than %d items", empty, maxPages*pageSize)
+	return fmt.Errorf("a %s has more than %d items", resource.KindOf(empty), maxPages*pageSize)
 }
