@@ -8,7 +8,7 @@ type ExternalEtcd struct {
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=9
 	// +kubebuilder:validation:items:MaxLength=270
-	// +kubebuilder:validation:items:Pattern=`^https?://([A-Za-z0-9][-A-Za-z0-9.]*|\[[0-9A-Fa-f:.]+\]):[0-9]{1,5}$`
+	// +kubebuilder:validation:items:XValidation:rule=`self.matches(r'^https?://([A-Za-z0-9][-A-Za-z0-9.]*|\[[0-9A-Fa-f:.]+\]):[0-9]{1,5}$')`,message="each entry must be one URL with a scheme and a port, and without a path or a final slash, such as https://10.0.0.10:2379"
 	// +listType=set
 	// +required
 	Endpoints []string `json:"endpoints"`

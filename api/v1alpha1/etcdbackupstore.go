@@ -61,7 +61,7 @@ type EtcdBackupStoreSpec struct {
 	// same namespace. The prefix is optional. Each backup is stored under
 	// NAMESPACE/CLUSTER/NAME.UID, with the UID of its EtcdBackup. Give each environment its
 	// own prefix. Put credentials in a Secret, not in the URL. Immutable. No default.
-	// +kubebuilder:validation:XValidation:rule=`self.matches('^(s3|gs|azblob|volume)://[a-z0-9][a-z0-9._-]*(/[A-Za-z0-9._-]+)*/?$') && !self.contains('/../') && !self.endsWith('/..') && !self.contains('/./')`,message="spec.url must be s3://BUCKET/PREFIX, gs://BUCKET/PREFIX, azblob://CONTAINER/PREFIX or volume://CLAIM/PREFIX, using only letters, digits, dots, dashes and underscores"
+	// +kubebuilder:validation:XValidation:rule=`self.matches(r'^(s3|gs|azblob|volume)://[a-z0-9][a-z0-9._-]*(/[^/\pC\\"#%?]+)*/?$') && !self.endsWith(' ') && !self.contains('/../') && !self.endsWith('/..') && !self.contains('/./')`,message="spec.url must be s3://BUCKET/PREFIX, gs://BUCKET/PREFIX, azblob://CONTAINER/PREFIX or volume://CLAIM/PREFIX, such as s3://backups/env=prod; the prefix must not have control characters, backslashes, double quotes, #, %, ?, the parts . and .., or a final space"
 	// +kubebuilder:validation:MaxLength=512
 	// +required
 	URL string `json:"url"`
@@ -79,7 +79,7 @@ type EtcdBackupStoreSpec struct {
 	SecretName string `json:"secretName,omitempty"`
 
 	// Region of an S3 bucket, such as eu-central-1. Default: AWS_REGION in the Secret, or us-east-1.
-	// +kubebuilder:validation:Pattern=`^[a-z0-9-]+$`
+	// +kubebuilder:validation:Pattern=`^[A-Za-z0-9-]+$`
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	Region string `json:"region,omitempty"`

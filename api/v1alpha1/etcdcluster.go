@@ -320,7 +320,7 @@ type BackupSelector struct {
 	// Name of a file in the store or on `claimName`: a snapshot from `etcdctl snapshot save` (plain, gzip, zstd or a zip of one file), or
 	// data/member/snap/db on a copy of a member's volume. Default: none; the newest backup is
 	// used, or the one that `at` selects.
-	// +kubebuilder:validation:Pattern=`^[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+)*$`
+	// +kubebuilder:validation:XValidation:rule=`self.matches(r'^[^/\pC]+(/[^/\pC]+)*$')`,message="file must be a relative path such as snapshots/etcd.db, without an empty part or a control character"
 	// +kubebuilder:validation:MaxLength=255
 	// +optional
 	File string `json:"file,omitempty"`

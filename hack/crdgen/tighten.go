@@ -39,6 +39,7 @@ func tightenCRD(crd schema) error {
 			return fmt.Errorf("a version without a schema")
 		}
 		walkSchema(root, tightenSchema)
+		walkSchema(lookupField(root, "spec"), explainTime)
 		walkSchema(root, expandMacros)
 		walkSchema(root, constrainByteResources)
 		walkSchema(root, dropDeepDescriptions)

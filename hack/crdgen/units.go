@@ -49,16 +49,17 @@ var byteResourceMinimums = []struct{ list, name, minimum string }{
 	{"limits", "ephemeral-storage", "1Mi"},
 }
 
-// constrainByteResources rejects values such as 512m and 512 if the schema is a ResourceRequirements. It allows 0,
+// constrainByteResources rejects values such as 512m, 512 and 512MB if the schema is a ResourceRequirements. It allows 0,
 // which means none. The suffix m itself must stay valid, because Go clients write 1.1Gi as 1181116006400m.
 func constrainByteResources(s schema) {
-	const rule = `!('%[2]s' in self) || ` + unparsableQuantity +
-		` || [quantity(%[1]s)].all(q, q.compareTo(quantity('0')) == 0 || q.compareTo(quantity('%[3]s')) >= 0)`
+	// The field's pattern allows E only as a suffix, and no e at all.
+	const rule = `!('%[2]s' in self) || %[1]s.matches('Ei?$') || !%[1]s.matches('[eE]') && isQuantity(%[1]s)` +
+		` && [quantity(%[1]s)].all(q, q.compareTo(quantity('0')) == 0 || q.compareTo(quantity('%[3]s')) >= 0)`
 	for _, r := range byteResourceMinimums {
 		if list, ok := lookupPath(s, "properties", r.list).(schema); ok && list["additionalProperties"] != nil { // A ResourceList is a map.
 			addRule(list, schema{
 				"rule":    fmt.Sprintf(rule, fmt.Sprintf("string(self['%s'])", r.name), r.name, r.minimum),
-				"message": fmt.Sprintf("%s must be at least %s: 512 means bytes, and 512m thousandths of a byte; use Mi or Gi, such as 512Mi", r.name, r.minimum),
+				"message": fmt.Sprintf("%s must be at least %s, in Mi or Gi such as 512Mi: 512 means bytes, and 512m thousandths of a byte", r.name, r.minimum),
 			})
 		}
 	}

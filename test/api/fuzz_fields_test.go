@@ -153,7 +153,11 @@ func needsFuzzing(path string, s apiextensionsv1.JSONSchemaProps) bool {
 	return s.XIntOrString || s.Type == "integer" || s.Type == "boolean" || isTime(s) || isDuration(s) || strings.HasPrefix(path, ".spec") && s.Type == "array"
 }
 
-func isTime(s apiextensionsv1.JSONSchemaProps) bool { return strings.Contains(s.Pattern, "T([01]") }
+func isTime(s apiextensionsv1.JSONSchemaProps) bool {
+	const clock = "T([01]"
+	isTimeRule := func(r apiextensionsv1.ValidationRule) bool { return strings.Contains(r.Rule, clock) }
+	return strings.Contains(s.Pattern, clock) || slices.ContainsFunc(s.XValidations, isTimeRule)
+}
 
 func isDuration(s apiextensionsv1.JSONSchemaProps) bool {
 	return strings.Contains(s.Pattern, "h)?(") || strings.Contains(s.Pattern, "ms|")

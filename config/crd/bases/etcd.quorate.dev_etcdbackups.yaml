@@ -124,8 +124,11 @@ spec:
                       each member, not a load balancer. Pods must be able to reach them. No default.
                     items:
                       maxLength: 270
-                      pattern: ^https?://([A-Za-z0-9][-A-Za-z0-9.]*|\[[0-9A-Fa-f:.]+\]):[0-9]{1,5}$
                       type: string
+                      x-kubernetes-validations:
+                      - message: each entry must be one URL with a scheme and a port,
+                          and without a path or a final slash, such as https://10.0.0.10:2379
+                        rule: self.matches(r'^https?://([A-Za-z0-9][-A-Za-z0-9.]*|\[[0-9A-Fa-f:.]+\]):[0-9]{1,5}$')
                     maxItems: 9
                     minItems: 1
                     type: array
@@ -795,18 +798,18 @@ spec:
                           More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                         type: object
                         x-kubernetes-validations:
-                        - message: 'memory must be at least 16Mi: 512 means bytes,
-                            and 512m thousandths of a byte; use Mi or Gi, such as
-                            512Mi'
-                          rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
-                            || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
-                            q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''16Mi''))
-                            >= 0)'
-                        - message: 'ephemeral-storage must be at least 1Mi: 512 means
-                            bytes, and 512m thousandths of a byte; use Mi or Gi, such
-                            as 512Mi'
-                          rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
-                            || !isQuantity(string(self[''ephemeral-storage''])) ||
+                        - message: 'memory must be at least 16Mi, in Mi or Gi such
+                            as 512Mi: 512 means bytes, and 512m thousandths of a byte'
+                          rule: '!(''memory'' in self) || string(self[''memory'']).matches(''Ei?$'')
+                            || !string(self[''memory'']).matches(''[eE]'') && isQuantity(string(self[''memory'']))
+                            && [quantity(string(self[''memory'']))].all(q, q.compareTo(quantity(''0''))
+                            == 0 || q.compareTo(quantity(''16Mi'')) >= 0)'
+                        - message: 'ephemeral-storage must be at least 1Mi, in Mi
+                            or Gi such as 512Mi: 512 means bytes, and 512m thousandths
+                            of a byte'
+                          rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''Ei?$'')
+                            || !string(self[''ephemeral-storage'']).matches(''[eE]'')
+                            && isQuantity(string(self[''ephemeral-storage''])) &&
                             [quantity(string(self[''ephemeral-storage'']))].all(q,
                             q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
                             >= 0)'
@@ -827,18 +830,18 @@ spec:
                           More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                         type: object
                         x-kubernetes-validations:
-                        - message: 'memory must be at least 1Mi: 512 means bytes,
-                            and 512m thousandths of a byte; use Mi or Gi, such as
-                            512Mi'
-                          rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
-                            || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
-                            q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
-                            >= 0)'
-                        - message: 'ephemeral-storage must be at least 1Mi: 512 means
-                            bytes, and 512m thousandths of a byte; use Mi or Gi, such
-                            as 512Mi'
-                          rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
-                            || !isQuantity(string(self[''ephemeral-storage''])) ||
+                        - message: 'memory must be at least 1Mi, in Mi or Gi such
+                            as 512Mi: 512 means bytes, and 512m thousandths of a byte'
+                          rule: '!(''memory'' in self) || string(self[''memory'']).matches(''Ei?$'')
+                            || !string(self[''memory'']).matches(''[eE]'') && isQuantity(string(self[''memory'']))
+                            && [quantity(string(self[''memory'']))].all(q, q.compareTo(quantity(''0''))
+                            == 0 || q.compareTo(quantity(''1Mi'')) >= 0)'
+                        - message: 'ephemeral-storage must be at least 1Mi, in Mi
+                            or Gi such as 512Mi: 512 means bytes, and 512m thousandths
+                            of a byte'
+                          rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''Ei?$'')
+                            || !string(self[''ephemeral-storage'']).matches(''[eE]'')
+                            && isQuantity(string(self[''ephemeral-storage''])) &&
                             [quantity(string(self[''ephemeral-storage'']))].all(q,
                             q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
                             >= 0)'
@@ -1994,19 +1997,21 @@ spec:
                               x-kubernetes-int-or-string: true
                             type: object
                             x-kubernetes-validations:
-                            - message: 'memory must be at least 16Mi: 512 means bytes,
-                                and 512m thousandths of a byte; use Mi or Gi, such
-                                as 512Mi'
-                              rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
-                                || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
+                            - message: 'memory must be at least 16Mi, in Mi or Gi
+                                such as 512Mi: 512 means bytes, and 512m thousandths
+                                of a byte'
+                              rule: '!(''memory'' in self) || string(self[''memory'']).matches(''Ei?$'')
+                                || !string(self[''memory'']).matches(''[eE]'') &&
+                                isQuantity(string(self[''memory''])) && [quantity(string(self[''memory'']))].all(q,
                                 q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''16Mi''))
                                 >= 0)'
-                            - message: 'ephemeral-storage must be at least 1Mi: 512
-                                means bytes, and 512m thousandths of a byte; use Mi
-                                or Gi, such as 512Mi'
-                              rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
-                                || !isQuantity(string(self[''ephemeral-storage'']))
-                                || [quantity(string(self[''ephemeral-storage'']))].all(q,
+                            - message: 'ephemeral-storage must be at least 1Mi, in
+                                Mi or Gi such as 512Mi: 512 means bytes, and 512m
+                                thousandths of a byte'
+                              rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''Ei?$'')
+                                || !string(self[''ephemeral-storage'']).matches(''[eE]'')
+                                && isQuantity(string(self[''ephemeral-storage'']))
+                                && [quantity(string(self[''ephemeral-storage'']))].all(q,
                                 q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
                                 >= 0)'
                           requests:
@@ -2021,19 +2026,21 @@ spec:
                               x-kubernetes-int-or-string: true
                             type: object
                             x-kubernetes-validations:
-                            - message: 'memory must be at least 1Mi: 512 means bytes,
-                                and 512m thousandths of a byte; use Mi or Gi, such
-                                as 512Mi'
-                              rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
-                                || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
+                            - message: 'memory must be at least 1Mi, in Mi or Gi such
+                                as 512Mi: 512 means bytes, and 512m thousandths of
+                                a byte'
+                              rule: '!(''memory'' in self) || string(self[''memory'']).matches(''Ei?$'')
+                                || !string(self[''memory'']).matches(''[eE]'') &&
+                                isQuantity(string(self[''memory''])) && [quantity(string(self[''memory'']))].all(q,
                                 q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
                                 >= 0)'
-                            - message: 'ephemeral-storage must be at least 1Mi: 512
-                                means bytes, and 512m thousandths of a byte; use Mi
-                                or Gi, such as 512Mi'
-                              rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
-                                || !isQuantity(string(self[''ephemeral-storage'']))
-                                || [quantity(string(self[''ephemeral-storage'']))].all(q,
+                            - message: 'ephemeral-storage must be at least 1Mi, in
+                                Mi or Gi such as 512Mi: 512 means bytes, and 512m
+                                thousandths of a byte'
+                              rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''Ei?$'')
+                                || !string(self[''ephemeral-storage'']).matches(''[eE]'')
+                                && isQuantity(string(self[''ephemeral-storage'']))
+                                && [quantity(string(self[''ephemeral-storage'']))].all(q,
                                 q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
                                 >= 0)'
                         type: object

@@ -749,18 +749,18 @@ spec:
                           More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                         type: object
                         x-kubernetes-validations:
-                        - message: 'memory must be at least 16Mi: 512 means bytes,
-                            and 512m thousandths of a byte; use Mi or Gi, such as
-                            512Mi'
-                          rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
-                            || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
-                            q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''16Mi''))
-                            >= 0)'
-                        - message: 'ephemeral-storage must be at least 1Mi: 512 means
-                            bytes, and 512m thousandths of a byte; use Mi or Gi, such
-                            as 512Mi'
-                          rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
-                            || !isQuantity(string(self[''ephemeral-storage''])) ||
+                        - message: 'memory must be at least 16Mi, in Mi or Gi such
+                            as 512Mi: 512 means bytes, and 512m thousandths of a byte'
+                          rule: '!(''memory'' in self) || string(self[''memory'']).matches(''Ei?$'')
+                            || !string(self[''memory'']).matches(''[eE]'') && isQuantity(string(self[''memory'']))
+                            && [quantity(string(self[''memory'']))].all(q, q.compareTo(quantity(''0''))
+                            == 0 || q.compareTo(quantity(''16Mi'')) >= 0)'
+                        - message: 'ephemeral-storage must be at least 1Mi, in Mi
+                            or Gi such as 512Mi: 512 means bytes, and 512m thousandths
+                            of a byte'
+                          rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''Ei?$'')
+                            || !string(self[''ephemeral-storage'']).matches(''[eE]'')
+                            && isQuantity(string(self[''ephemeral-storage''])) &&
                             [quantity(string(self[''ephemeral-storage'']))].all(q,
                             q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
                             >= 0)'
@@ -781,18 +781,18 @@ spec:
                           More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                         type: object
                         x-kubernetes-validations:
-                        - message: 'memory must be at least 1Mi: 512 means bytes,
-                            and 512m thousandths of a byte; use Mi or Gi, such as
-                            512Mi'
-                          rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
-                            || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
-                            q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
-                            >= 0)'
-                        - message: 'ephemeral-storage must be at least 1Mi: 512 means
-                            bytes, and 512m thousandths of a byte; use Mi or Gi, such
-                            as 512Mi'
-                          rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
-                            || !isQuantity(string(self[''ephemeral-storage''])) ||
+                        - message: 'memory must be at least 1Mi, in Mi or Gi such
+                            as 512Mi: 512 means bytes, and 512m thousandths of a byte'
+                          rule: '!(''memory'' in self) || string(self[''memory'']).matches(''Ei?$'')
+                            || !string(self[''memory'']).matches(''[eE]'') && isQuantity(string(self[''memory'']))
+                            && [quantity(string(self[''memory'']))].all(q, q.compareTo(quantity(''0''))
+                            == 0 || q.compareTo(quantity(''1Mi'')) >= 0)'
+                        - message: 'ephemeral-storage must be at least 1Mi, in Mi
+                            or Gi such as 512Mi: 512 means bytes, and 512m thousandths
+                            of a byte'
+                          rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''Ei?$'')
+                            || !string(self[''ephemeral-storage'']).matches(''[eE]'')
+                            && isQuantity(string(self[''ephemeral-storage''])) &&
                             [quantity(string(self[''ephemeral-storage'']))].all(q,
                             q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
                             >= 0)'
@@ -961,7 +961,7 @@ spec:
                 description: 'Region of an S3 bucket, such as eu-central-1. Default:
                   AWS_REGION in the Secret, or us-east-1.'
                 maxLength: 64
-                pattern: ^[a-z0-9-]+$
+                pattern: ^[A-Za-z0-9-]+$
                 type: string
               secretName:
                 description: |-
@@ -1019,11 +1019,13 @@ spec:
                 maxLength: 512
                 type: string
                 x-kubernetes-validations:
-                - message: spec.url must be s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
-                    azblob://CONTAINER/PREFIX or volume://CLAIM/PREFIX, using only
-                    letters, digits, dots, dashes and underscores
-                  rule: self.matches('^(s3|gs|azblob|volume)://[a-z0-9][a-z0-9._-]*(/[A-Za-z0-9._-]+)*/?$')
-                    && !self.contains('/../') && !self.endsWith('/..') && !self.contains('/./')
+                - message: 'spec.url must be s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
+                    azblob://CONTAINER/PREFIX or volume://CLAIM/PREFIX, such as s3://backups/env=prod;
+                    the prefix must not have control characters, backslashes, double
+                    quotes, #, %, ?, the parts . and .., or a final space'
+                  rule: self.matches(r'^(s3|gs|azblob|volume)://[a-z0-9][a-z0-9._-]*(/[^/\pC\\"#%?]+)*/?$')
+                    && !self.endsWith(' ') && !self.contains('/../') && !self.endsWith('/..')
+                    && !self.contains('/./')
             required:
             - url
             type: object

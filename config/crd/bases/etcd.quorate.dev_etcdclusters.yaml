@@ -822,19 +822,21 @@ spec:
                               More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                             type: object
                             x-kubernetes-validations:
-                            - message: 'memory must be at least 16Mi: 512 means bytes,
-                                and 512m thousandths of a byte; use Mi or Gi, such
-                                as 512Mi'
-                              rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
-                                || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
+                            - message: 'memory must be at least 16Mi, in Mi or Gi
+                                such as 512Mi: 512 means bytes, and 512m thousandths
+                                of a byte'
+                              rule: '!(''memory'' in self) || string(self[''memory'']).matches(''Ei?$'')
+                                || !string(self[''memory'']).matches(''[eE]'') &&
+                                isQuantity(string(self[''memory''])) && [quantity(string(self[''memory'']))].all(q,
                                 q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''16Mi''))
                                 >= 0)'
-                            - message: 'ephemeral-storage must be at least 1Mi: 512
-                                means bytes, and 512m thousandths of a byte; use Mi
-                                or Gi, such as 512Mi'
-                              rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
-                                || !isQuantity(string(self[''ephemeral-storage'']))
-                                || [quantity(string(self[''ephemeral-storage'']))].all(q,
+                            - message: 'ephemeral-storage must be at least 1Mi, in
+                                Mi or Gi such as 512Mi: 512 means bytes, and 512m
+                                thousandths of a byte'
+                              rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''Ei?$'')
+                                || !string(self[''ephemeral-storage'']).matches(''[eE]'')
+                                && isQuantity(string(self[''ephemeral-storage'']))
+                                && [quantity(string(self[''ephemeral-storage'']))].all(q,
                                 q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
                                 >= 0)'
                           requests:
@@ -854,19 +856,21 @@ spec:
                               More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                             type: object
                             x-kubernetes-validations:
-                            - message: 'memory must be at least 1Mi: 512 means bytes,
-                                and 512m thousandths of a byte; use Mi or Gi, such
-                                as 512Mi'
-                              rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
-                                || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
+                            - message: 'memory must be at least 1Mi, in Mi or Gi such
+                                as 512Mi: 512 means bytes, and 512m thousandths of
+                                a byte'
+                              rule: '!(''memory'' in self) || string(self[''memory'']).matches(''Ei?$'')
+                                || !string(self[''memory'']).matches(''[eE]'') &&
+                                isQuantity(string(self[''memory''])) && [quantity(string(self[''memory'']))].all(q,
                                 q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
                                 >= 0)'
-                            - message: 'ephemeral-storage must be at least 1Mi: 512
-                                means bytes, and 512m thousandths of a byte; use Mi
-                                or Gi, such as 512Mi'
-                              rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
-                                || !isQuantity(string(self[''ephemeral-storage'']))
-                                || [quantity(string(self[''ephemeral-storage'']))].all(q,
+                            - message: 'ephemeral-storage must be at least 1Mi, in
+                                Mi or Gi such as 512Mi: 512 means bytes, and 512m
+                                thousandths of a byte'
+                              rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''Ei?$'')
+                                || !string(self[''ephemeral-storage'']).matches(''[eE]'')
+                                && isQuantity(string(self[''ephemeral-storage'']))
+                                && [quantity(string(self[''ephemeral-storage'']))].all(q,
                                 q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
                                 >= 0)'
                         type: object
@@ -1045,12 +1049,14 @@ spec:
                           A time such as 2026-01-31T12:00:00Z or 2026-01-31T13:00:00.25+01:00. Restores all writes until then from the archive.
                           Without an archive, selects the newest backup that started at or before this time. Default: the newest state.
                         maxLength: 35
-                        pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                         type: string
                         x-kubernetes-validations:
                         - message: at must be a time in the years 2000 to 2999, such
                             as 2026-01-31T12:00:00Z
                           rule: self.startsWith('2')
+                        - message: must be a date that exists, a T, a time with seconds,
+                            and a zone, such as 2026-01-31T12:00:00Z or 2026-01-31T13:00:00+01:00
+                          rule: self.matches(r'^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$')
                       backupName:
                         description: Name of an EtcdBackup in the same namespace.
                           No default.
@@ -1096,8 +1102,11 @@ spec:
                           data/member/snap/db on a copy of a member's volume. Default: none; the newest backup is
                           used, or the one that `at` selects.
                         maxLength: 255
-                        pattern: ^[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+)*$
                         type: string
+                        x-kubernetes-validations:
+                        - message: file must be a relative path such as snapshots/etcd.db,
+                            without an empty part or a control character
+                          rule: self.matches(r'^[^/\pC]+(/[^/\pC]+)*$')
                       revision:
                         description: 'Restores exactly this revision from the archive.
                           Default: the newest state.'
@@ -2792,18 +2801,18 @@ spec:
                           More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                         type: object
                         x-kubernetes-validations:
-                        - message: 'memory must be at least 16Mi: 512 means bytes,
-                            and 512m thousandths of a byte; use Mi or Gi, such as
-                            512Mi'
-                          rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
-                            || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
-                            q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''16Mi''))
-                            >= 0)'
-                        - message: 'ephemeral-storage must be at least 1Mi: 512 means
-                            bytes, and 512m thousandths of a byte; use Mi or Gi, such
-                            as 512Mi'
-                          rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
-                            || !isQuantity(string(self[''ephemeral-storage''])) ||
+                        - message: 'memory must be at least 16Mi, in Mi or Gi such
+                            as 512Mi: 512 means bytes, and 512m thousandths of a byte'
+                          rule: '!(''memory'' in self) || string(self[''memory'']).matches(''Ei?$'')
+                            || !string(self[''memory'']).matches(''[eE]'') && isQuantity(string(self[''memory'']))
+                            && [quantity(string(self[''memory'']))].all(q, q.compareTo(quantity(''0''))
+                            == 0 || q.compareTo(quantity(''16Mi'')) >= 0)'
+                        - message: 'ephemeral-storage must be at least 1Mi, in Mi
+                            or Gi such as 512Mi: 512 means bytes, and 512m thousandths
+                            of a byte'
+                          rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''Ei?$'')
+                            || !string(self[''ephemeral-storage'']).matches(''[eE]'')
+                            && isQuantity(string(self[''ephemeral-storage''])) &&
                             [quantity(string(self[''ephemeral-storage'']))].all(q,
                             q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
                             >= 0)'
@@ -2824,18 +2833,18 @@ spec:
                           More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                         type: object
                         x-kubernetes-validations:
-                        - message: 'memory must be at least 1Mi: 512 means bytes,
-                            and 512m thousandths of a byte; use Mi or Gi, such as
-                            512Mi'
-                          rule: '!(''memory'' in self) || string(self[''memory'']).matches(''[eE]'')
-                            || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
-                            q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
-                            >= 0)'
-                        - message: 'ephemeral-storage must be at least 1Mi: 512 means
-                            bytes, and 512m thousandths of a byte; use Mi or Gi, such
-                            as 512Mi'
-                          rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''[eE]'')
-                            || !isQuantity(string(self[''ephemeral-storage''])) ||
+                        - message: 'memory must be at least 1Mi, in Mi or Gi such
+                            as 512Mi: 512 means bytes, and 512m thousandths of a byte'
+                          rule: '!(''memory'' in self) || string(self[''memory'']).matches(''Ei?$'')
+                            || !string(self[''memory'']).matches(''[eE]'') && isQuantity(string(self[''memory'']))
+                            && [quantity(string(self[''memory'']))].all(q, q.compareTo(quantity(''0''))
+                            == 0 || q.compareTo(quantity(''1Mi'')) >= 0)'
+                        - message: 'ephemeral-storage must be at least 1Mi, in Mi
+                            or Gi such as 512Mi: 512 means bytes, and 512m thousandths
+                            of a byte'
+                          rule: '!(''ephemeral-storage'' in self) || string(self[''ephemeral-storage'']).matches(''Ei?$'')
+                            || !string(self[''ephemeral-storage'']).matches(''[eE]'')
+                            && isQuantity(string(self[''ephemeral-storage''])) &&
                             [quantity(string(self[''ephemeral-storage'']))].all(q,
                             q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
                             >= 0)'
@@ -3707,12 +3716,14 @@ spec:
                       rollout. Each new value restarts each pod once, and at once: a time in the future schedules
                       nothing. Removing the field has no effect. Default: no restart.
                     maxLength: 35
-                    pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                     x-kubernetes-validations:
                     - message: restartAfter must be in the years 2000 to 2999; use
                         the current time
                       rule: string(self).startsWith('2')
+                    - message: must be a date that exists, a T, a time with seconds,
+                        and a zone, such as 2026-01-31T12:00:00Z or 2026-01-31T13:00:00+01:00
+                      rule: self.matches(r'^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$')
                 type: object
               version:
                 description: |-

@@ -4,4 +4,4 @@ kind: EtcdBackupStore
 metadata:
   name: store-url-blank
 spec:
-  url: "s3://bucket/a b"
+  url: "s3://bucket/a "
