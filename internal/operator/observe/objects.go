@@ -71,7 +71,8 @@ func (o *Observer) observeSurplusObjects(ctx context.Context, c *v1alpha1.EtcdCl
 			continue
 		}
 		if ownership, _ := checkOwnership(have, c); ownership == state.ObjectCurrent {
-			res.Observation.Objects = append(res.Observation.Objects, state.Object{Kind: resource.KindOf(unwanted), Name: unwanted.GetName(), State: state.ObjectUnneeded})
+			unneeded := state.Object{Kind: resource.KindOf(unwanted), Name: unwanted.GetName(), State: state.ObjectUnneeded}
+			res.Observation.Objects = append(res.Observation.Objects, unneeded)
 		}
 	}
 	return nil
