@@ -151,7 +151,8 @@ func (n narrator) printLastSteps(ctx context.Context, why moveplan.Reason) error
 	}
 	first, last := n.source.LastSteps(c, n.options.command)
 
-	n.sess.PrintLinef(n.sess.Out, "\n%s has moved to %s%s.%s", n.sourceName(), c.Name, outcome, formatList("Steps that are left", slices.Concat(first, steps, last)))
+	left := formatList("Steps that are left", slices.Concat(first, steps, last))
+	n.sess.PrintLinef(n.sess.Out, "\n%s has moved to %s%s.%s", n.sourceName(), c.Name, outcome, left)
 	return nil
 }
 
