@@ -164,6 +164,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.QuorumLossApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RecoveryCheck"):
 		return &apiv1alpha1.RecoveryCheckApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("RecoveryPoint"):
+		return &apiv1alpha1.RecoveryPointApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RequestStatus"):
 		return &apiv1alpha1.RequestStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RestartRecord"):

@@ -14,6 +14,8 @@ const (
 	// CheckFailed: the Job that checks the store was refused, did not run, or left no result.
 	// The store is checked again within ten minutes.
 	CheckFailed Reason = "CheckFailed"
+	// ArchiveWriteFailed: the store refuses the archiver of a schedule, or the archiver cannot reach it. No check has failed.
+	ArchiveWriteFailed Reason = "ArchiveWriteFailed"
 )
 
 // Reasons of the objects that use an EtcdBackupStore.

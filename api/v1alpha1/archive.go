@@ -103,4 +103,8 @@ type ArchiveStatus struct {
 	// Since when the archiver is not known to work. Empty while it works, or is not meant to run.
 	// +optional
 	WaitingSince *metav1.Time `json:"waitingSince,omitempty"`
+
+	// Whether the condition Archiving reports that the archiver cannot use the store.
+	// +optional
+	StoreFails bool `json:"storeFails,omitempty"`
 }

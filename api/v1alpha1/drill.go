@@ -80,6 +80,11 @@ type BackupDrillRun struct {
 	// When the drill started.
 	// +required
 	StartTime metav1.Time `json:"startTime"`
+
+	// The value of the annotation etcd.quorate.dev/request that asked for this drill, if any.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	Request string `json:"request,omitempty"`
 }
 
 // DrillResult is the result of a drill.

@@ -244,6 +244,14 @@ type EtcdBackupScheduleStatus struct {
 	// +optional
 	LastDrill *BackupDrillEnd `json:"lastDrill,omitempty"`
 
+	// When a drill last ended with the result Equal.
+	// +optional
+	LastSuccessfulDrillTime *metav1.Time `json:"lastSuccessfulDrillTime,omitempty"`
+
+	// The progress or the result of the last drill that was requested with the annotation etcd.quorate.dev/request.
+	// +optional
+	Request *RequestStatus `json:"request,omitempty"`
+
 	// When the next drill starts, including jitter. Empty if none is scheduled.
 	// +optional
 	NextDrillTime *metav1.Time `json:"nextDrillTime,omitempty"`

@@ -45,6 +45,7 @@ const (
 	AnnotationApprove = GroupName + "/approve"
 	// AnnotationRequest is set by a user on an EtcdCluster to request an Operation, as OPERATION[/MEMBER]@TIME with the
 	// current time. Each value is carried out once, and status.request has the result. Removing it cancels the request.
+	// On an EtcdBackupSchedule, Drill@TIME requests a drill. Removing it does not stop a drill that has begun.
 	AnnotationRequest = GroupName + "/request"
 	// AnnotationOperator is set by a user on an EtcdCluster to select the operator that manages it, as namespace/name.
 	AnnotationOperator = GroupName + "/operator"

@@ -3,6 +3,7 @@ package v1alpha1
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -55,6 +56,8 @@ const (
 	OperationDefragment Operation = "Defragment"
 	// OperationMoveLeader moves leadership to the given member, or to one that the operator chooses.
 	OperationMoveLeader Operation = "MoveLeader"
+	// OperationDrill runs a drill. It is the only operation of an EtcdBackupSchedule.
+	OperationDrill Operation = "Drill"
 )
 
 // FormatRequest returns a value for AnnotationRequest. member may be empty.
@@ -67,7 +70,14 @@ func FormatRequest(operation Operation, member string, now time.Time) string {
 
 var requestPattern = regexp.MustCompile(`^(Defragment|MoveLeader)(?:/([-a-z0-9]{1,63}))?@(.{1,40})$`)
 
-// ParseRequest is the inverse of FormatRequest. It returns zero values for an invalid request.
+// IsDrillRequest reports whether a value is a valid request to an EtcdBackupSchedule.
+func IsDrillRequest(value string) bool {
+	operation, requestTime, _ := strings.Cut(value, "@")
+	_, err := time.Parse(time.RFC3339, requestTime)
+	return Operation(operation) == OperationDrill && err == nil
+}
+
+// ParseRequest is the inverse of FormatRequest for an EtcdCluster. It returns zero values for an invalid request.
 func ParseRequest(value string) (operation Operation, member string, requestTime time.Time) {
 	if parts := requestPattern.FindStringSubmatch(value); parts != nil {
 		if parsed, err := time.Parse(time.RFC3339, parts[3]); err == nil {

@@ -134,6 +134,10 @@ type EtcdClusterStatus struct {
 	// +optional
 	Move *MoveStatus `json:"move,omitempty"`
 
+	// The newest backup, the archive and the last successful drill: what a disaster would leave.
+	// +optional
+	RecoveryPoint *RecoveryPoint `json:"recoveryPoint,omitempty"`
+
 	// The last revision of the current or most recent hibernation, and whether the archive has it.
 	// +optional
 	Hibernation *HibernationStatus `json:"hibernation,omitempty"`

@@ -69,6 +69,8 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Duration
       default: 7d
+- name: com.github.quorate.quorate.api.v1alpha1.ArchiveCoverage
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.ArchiveEnd
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.ArchiveStatus
@@ -98,6 +100,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: scope
       type:
         scalar: string
+    - name: storeFails
+      type:
+        scalar: boolean
     - name: waitingSince
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -194,6 +199,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: name
       type:
         scalar: string
+    - name: request
+      type:
+        scalar: string
     - name: result
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.DrillResult
@@ -210,6 +218,9 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: string
     - name: name
+      type:
+        scalar: string
+    - name: request
       type:
         scalar: string
     - name: startTime
@@ -689,6 +700,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: lastStoreCheckTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: lastSuccessfulDrillTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: lastSuccessfulTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -711,6 +725,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: recovery
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.RecoveryCheck
+    - name: request
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.RequestStatus
     - name: storedClusters
       type:
         list:
@@ -1091,6 +1108,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: record
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.ClusterRecord
+    - name: recoveryPoint
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.RecoveryPoint
     - name: replicas
       type:
         scalar: numeric
@@ -1769,6 +1789,27 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: scope
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.RecoveryPoint
+  map:
+    fields:
+    - name: archive
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.ArchiveCoverage
+    - name: archiveInterval
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Duration
+    - name: backup
+      type:
+        scalar: string
+    - name: backupTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: lastSuccessfulDrillTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: scheduled
+      type:
+        scalar: boolean
 - name: com.github.quorate.quorate.api.v1alpha1.RequestPhase
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.RequestStatus

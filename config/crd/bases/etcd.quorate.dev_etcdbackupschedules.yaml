@@ -1571,6 +1571,11 @@ spec:
                     description: Name of the temporary EtcdCluster.
                     maxLength: 63
                     type: string
+                  request:
+                    description: The value of the annotation etcd.quorate.dev/request
+                      that asked for this drill, if any.
+                    maxLength: 253
+                    type: string
                   startTime:
                     description: When the drill started.
                     maxLength: 35
@@ -1611,6 +1616,11 @@ spec:
                   name:
                     description: Name of the temporary EtcdCluster.
                     maxLength: 63
+                    type: string
+                  request:
+                    description: The value of the annotation etcd.quorate.dev/request
+                      that asked for this drill, if any.
+                    maxLength: 253
                     type: string
                   result:
                     description: |-
@@ -1655,6 +1665,11 @@ spec:
                 description: |-
                   When the store was last checked for missing backups, and for data that failed
                   attempts left behind.
+                maxLength: 35
+                pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                type: string
+              lastSuccessfulDrillTime:
+                description: When a drill last ended with the result Equal.
                 maxLength: 35
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
@@ -1737,6 +1752,8 @@ spec:
                       scope:
                         maxLength: 64
                         type: string
+                      storeFails:
+                        type: boolean
                       waitingSince:
                         maxLength: 35
                         pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
@@ -2042,6 +2059,88 @@ spec:
                     type: string
                 required:
                 - scope
+                type: object
+              request:
+                description: The progress or the result of the last drill that was
+                  requested with the annotation etcd.quorate.dev/request.
+                properties:
+                  defragmentations:
+                    description: For Defragment, the members and the sizes of their
+                      databases.
+                    items:
+                      description: MemberDefragmentation is the requested defragmentation
+                        of one member.
+                      properties:
+                        member:
+                          description: Name of the member.
+                          maxLength: 253
+                          type: string
+                        number:
+                          description: Sequence number of this defragmentation since
+                            the member started.
+                          format: int64
+                          maximum: 9007199254740991
+                          minimum: -9007199254740991
+                          type: integer
+                          x-kubernetes-validations:
+                          - message: must be an integer
+                            rule: type(self) == int
+                        sizeAfterBytes:
+                          description: Size of the database afterwards. Not set until
+                            the member is defragmented.
+                          format: int64
+                          maximum: 9007199254740991
+                          minimum: -9007199254740991
+                          type: integer
+                          x-kubernetes-validations:
+                          - message: must be an integer
+                            rule: type(self) == int
+                        sizeBeforeBytes:
+                          description: Size of the database when the request was accepted.
+                          format: int64
+                          maximum: 9007199254740991
+                          minimum: -9007199254740991
+                          type: integer
+                          x-kubernetes-validations:
+                          - message: must be an integer
+                            rule: type(self) == int
+                      required:
+                      - member
+                      - number
+                      type: object
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  lastUpdateTime:
+                    description: When the request last advanced or ended.
+                    maxLength: 35
+                    pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  leader:
+                    description: For MoveLeader, the member to which leadership moves.
+                    maxLength: 253
+                    type: string
+                  message:
+                    description: The last step, or why the request failed and what
+                      to do.
+                    maxLength: 2048
+                    type: string
+                  phase:
+                    description: Running, Completed or Failed. A failed request is
+                      not retried.
+                    enum:
+                    - Running
+                    - Completed
+                    - Failed
+                    type: string
+                  value:
+                    description: The value of the annotation etcd.quorate.dev/request.
+                    maxLength: 253
+                    type: string
+                required:
+                - lastUpdateTime
+                - phase
+                - value
                 type: object
               storedClusters:
                 description: |-

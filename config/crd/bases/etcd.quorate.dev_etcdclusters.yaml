@@ -4763,6 +4763,49 @@ spec:
                   volumesOwned:
                     type: boolean
                 type: object
+              recoveryPoint:
+                description: 'The newest backup, the archive and the last successful
+                  drill: what a disaster would leave.'
+                properties:
+                  archive:
+                    description: |-
+                      What the archive adds to the backups. Current: new writes are archived, and can be restored.
+                      Interrupted: the archiver does not work, and the writes up to the end of the archive can be
+                      restored. None: no archive is known to continue a backup.
+                    enum:
+                    - Current
+                    - Interrupted
+                    - None
+                    type: string
+                  archiveInterval:
+                    description: How often new writes are archived. Set only while
+                      `archive` is Current.
+                    maxLength: 22
+                    pattern: ^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
+                    type: string
+                  backup:
+                    description: Name of the newest verified EtcdBackup. Not set before
+                      the first one.
+                    maxLength: 253
+                    type: string
+                  backupTime:
+                    description: When that backup began to read the data.
+                    maxLength: 35
+                    pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  lastSuccessfulDrillTime:
+                    description: When a drill last restored the data that was backed
+                      up.
+                    maxLength: 35
+                    pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  scheduled:
+                    description: Whether an EtcdBackupSchedule names this cluster,
+                      even a suspended one.
+                    type: boolean
+                required:
+                - archive
+                type: object
               replicas:
                 description: Number of member pods.
                 format: int32

@@ -32,6 +32,8 @@ type ArchiveStatusApplyConfiguration struct {
 	LastBaseTime *v1.Time `json:"lastBaseTime,omitempty"`
 	// Since when the archiver is not known to work. Empty while it works, or is not meant to run.
 	WaitingSince *v1.Time `json:"waitingSince,omitempty"`
+	// Whether the condition Archiving reports that the archiver cannot use the store.
+	StoreFails *bool `json:"storeFails,omitempty"`
 }
 
 // ArchiveStatusApplyConfiguration constructs a declarative configuration of the ArchiveStatus type for use with
@@ -109,5 +111,13 @@ func (b *ArchiveStatusApplyConfiguration) WithLastBaseTime(value v1.Time) *Archi
 // If called multiple times, the WaitingSince field is set to the value of the last call.
 func (b *ArchiveStatusApplyConfiguration) WithWaitingSince(value v1.Time) *ArchiveStatusApplyConfiguration {
 	b.WaitingSince = &value
+	return b
+}
+
+// WithStoreFails sets the StoreFails field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the StoreFails field is set to the value of the last call.
+func (b *ArchiveStatusApplyConfiguration) WithStoreFails(value bool) *ArchiveStatusApplyConfiguration {
+	b.StoreFails = &value
 	return b
 }

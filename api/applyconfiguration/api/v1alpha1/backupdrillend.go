@@ -58,6 +58,14 @@ func (b *BackupDrillEndApplyConfiguration) WithStartTime(value v1.Time) *BackupD
 	return b
 }
 
+// WithRequest sets the Request field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Request field is set to the value of the last call.
+func (b *BackupDrillEndApplyConfiguration) WithRequest(value string) *BackupDrillEndApplyConfiguration {
+	b.BackupDrillRunApplyConfiguration.Request = &value
+	return b
+}
+
 // WithCompletionTime sets the CompletionTime field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the CompletionTime field is set to the value of the last call.

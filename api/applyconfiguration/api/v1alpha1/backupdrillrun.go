@@ -17,6 +17,8 @@ type BackupDrillRunApplyConfiguration struct {
 	Backup *string `json:"backup,omitempty"`
 	// When the drill started.
 	StartTime *v1.Time `json:"startTime,omitempty"`
+	// The value of the annotation etcd.quorate.dev/request that asked for this drill, if any.
+	Request *string `json:"request,omitempty"`
 }
 
 // BackupDrillRunApplyConfiguration constructs a declarative configuration of the BackupDrillRun type for use with
@@ -46,5 +48,13 @@ func (b *BackupDrillRunApplyConfiguration) WithBackup(value string) *BackupDrill
 // If called multiple times, the StartTime field is set to the value of the last call.
 func (b *BackupDrillRunApplyConfiguration) WithStartTime(value v1.Time) *BackupDrillRunApplyConfiguration {
 	b.StartTime = &value
+	return b
+}
+
+// WithRequest sets the Request field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Request field is set to the value of the last call.
+func (b *BackupDrillRunApplyConfiguration) WithRequest(value string) *BackupDrillRunApplyConfiguration {
+	b.Request = &value
 	return b
 }

@@ -45,6 +45,10 @@ type EtcdBackupScheduleStatusApplyConfiguration struct {
 	Drill *BackupDrillRunApplyConfiguration `json:"drill,omitempty"`
 	// The most recently finished drill, and its result.
 	LastDrill *BackupDrillEndApplyConfiguration `json:"lastDrill,omitempty"`
+	// When a drill last ended with the result Equal.
+	LastSuccessfulDrillTime *metav1.Time `json:"lastSuccessfulDrillTime,omitempty"`
+	// The progress or the result of the last drill that was requested with the annotation etcd.quorate.dev/request.
+	Request *RequestStatusApplyConfiguration `json:"request,omitempty"`
 	// When the next drill starts, including jitter. Empty if none is scheduled.
 	NextDrillTime *metav1.Time `json:"nextDrillTime,omitempty"`
 	// The operator that manages this schedule, as namespace/name.
@@ -185,6 +189,22 @@ func (b *EtcdBackupScheduleStatusApplyConfiguration) WithDrill(value *BackupDril
 // If called multiple times, the LastDrill field is set to the value of the last call.
 func (b *EtcdBackupScheduleStatusApplyConfiguration) WithLastDrill(value *BackupDrillEndApplyConfiguration) *EtcdBackupScheduleStatusApplyConfiguration {
 	b.LastDrill = value
+	return b
+}
+
+// WithLastSuccessfulDrillTime sets the LastSuccessfulDrillTime field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LastSuccessfulDrillTime field is set to the value of the last call.
+func (b *EtcdBackupScheduleStatusApplyConfiguration) WithLastSuccessfulDrillTime(value metav1.Time) *EtcdBackupScheduleStatusApplyConfiguration {
+	b.LastSuccessfulDrillTime = &value
+	return b
+}
+
+// WithRequest sets the Request field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Request field is set to the value of the last call.
+func (b *EtcdBackupScheduleStatusApplyConfiguration) WithRequest(value *RequestStatusApplyConfiguration) *EtcdBackupScheduleStatusApplyConfiguration {
+	b.Request = value
 	return b
 }
 

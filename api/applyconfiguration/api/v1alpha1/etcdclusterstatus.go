@@ -69,6 +69,8 @@ type EtcdClusterStatusApplyConfiguration struct {
 	Request *RequestStatusApplyConfiguration `json:"request,omitempty"`
 	// The move from another etcd to this cluster. Not set once that has ended and `spec.bootstrap.from` is removed.
 	Move *MoveStatusApplyConfiguration `json:"move,omitempty"`
+	// The newest backup, the archive and the last successful drill: what a disaster would leave.
+	RecoveryPoint *RecoveryPointApplyConfiguration `json:"recoveryPoint,omitempty"`
 	// The last revision of the current or most recent hibernation, and whether the archive has it.
 	Hibernation *HibernationStatusApplyConfiguration `json:"hibernation,omitempty"`
 	// The copy of the database that a new member receives, or the slowest member during a restore or a move. Not set at other times.
@@ -295,6 +297,14 @@ func (b *EtcdClusterStatusApplyConfiguration) WithRequest(value *RequestStatusAp
 // If called multiple times, the Move field is set to the value of the last call.
 func (b *EtcdClusterStatusApplyConfiguration) WithMove(value *MoveStatusApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
 	b.Move = value
+	return b
+}
+
+// WithRecoveryPoint sets the RecoveryPoint field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the RecoveryPoint field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithRecoveryPoint(value *RecoveryPointApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
+	b.RecoveryPoint = value
 	return b
 }
 
