@@ -16,7 +16,8 @@ import (
 
 	"github.com/quorate/quorate/controllers"
 	"github.com/quorate/quorate/hack/metrics/recorder"
-	_ "github.com/quorate/quorate/internal/member/filter" // registers the members' metrics
+	_ "github.com/quorate/quorate/internal/member/control" // registers the members' metrics of the archive
+	_ "github.com/quorate/quorate/internal/member/filter"  // registers the members' metrics of requests
 )
 
 const operatorSection = "<!-- Written by `make generate`. Change the code that declares the metrics. -->\n" + `# Metrics

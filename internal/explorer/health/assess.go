@@ -64,6 +64,9 @@ func newAssessment(reports []Report) *assessment {
 		if r.Leader != 0 && (a.Leader == 0 || r.Term > a.Term) {
 			a.Leader, a.Term = r.Leader, r.Term
 		}
+		if end := r.Metrics.ArchiveEnd; end.Time.After(a.ArchiveEnd.Time) {
+			a.ArchiveEnd = end
+		}
 		if len(a.membership) == 0 {
 			a.membership = r.Membership
 		}

@@ -59,6 +59,8 @@ type Cluster struct {
 	Voters  *Voters  `json:"voters,omitempty"`
 	Members []Member `json:"members"`
 	Alarms  []Alarm  `json:"alarms,omitempty"`
+	// ArchiveEnd is the latest end that a member knows, or zero.
+	ArchiveEnd ArchiveEnd `json:"-"`
 }
 
 // Voters counts the voting members of a cluster.

@@ -6,6 +6,7 @@ import (
 	"io"
 	"regexp"
 	"strconv"
+	"time"
 
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -21,6 +22,14 @@ type Metrics struct {
 	ActivePeers map[etcd.MemberID]bool
 	// Users is the load by user name. Only Quorate's members report it.
 	Users map[string]UserLoad
+	// ArchiveEnd is zero unless an archiver has reported to this member.
+	ArchiveEnd ArchiveEnd
+}
+
+// ArchiveEnd is the moment up to which an archiver has stored the writes.
+type ArchiveEnd struct {
+	Time     time.Time
+	Revision int64
 }
 
 // Timing is the number and the total duration of an operation since the member started.
@@ -31,6 +40,11 @@ type Timing struct {
 
 // maxMetricsBytes limits the decompressed metrics of one member.
 const maxMetricsBytes = 4 << 20
+
+// maxUnixSeconds is the end of the year 9999. JSON has no later time.
+const maxUnixSeconds = 253402300799
+
+const archiveMetricPrefix = "quorate_member_archive_"
 
 // samplePattern matches a metric's name, its label Remote if it has one, and a finite value. JSON has no NaN or Inf.
 var samplePattern = regexp.MustCompile(`^(\w+)(?:\{Local="\w+",Remote="(\w+)"\})? ([-+.\de]+)$`)
@@ -45,7 +59,7 @@ func ParseMetrics(text io.Reader) Metrics {
 		if bytes.HasPrefix(lines.Bytes(), []byte(userMetricPrefix)) {
 			m.addUserSample(lines.Bytes())
 		}
-		if !bytes.HasPrefix(lines.Bytes(), []byte("etcd_")) {
+		if !bytes.HasPrefix(lines.Bytes(), []byte("etcd_")) && !bytes.HasPrefix(lines.Bytes(), []byte(archiveMetricPrefix)) {
 			continue
 		}
 		if match := samplePattern.FindStringSubmatch(lines.Text()); match != nil {
@@ -72,6 +86,12 @@ func (m *Metrics) setSample(name, remote string, value float64) {
 		m.Commit.Seconds = value
 	case "etcd_server_quota_backend_bytes":
 		m.Quota = int64(value)
+	case archiveMetricPrefix + "end_revision":
+		m.ArchiveEnd.Revision = int64(value)
+	case archiveMetricPrefix + "end_timestamp_seconds":
+		if value > 0 && value <= maxUnixSeconds {
+			m.ArchiveEnd.Time = time.Unix(int64(value), 0).UTC()
+		}
 	case "etcd_network_active_peers":
 		var id etcd.MemberID
 		if value > 0 && id.UnmarshalText([]byte(remote)) == nil && len(m.ActivePeers) < bounds.MaxItems {

@@ -99,6 +99,7 @@ func (h *Handler) receiveArchiveStatus(w http.ResponseWriter, text string) {
 		return
 	}
 	h.archive.Store(&receivedStatus{s, time.Now()})
+	publishArchiveEnd(s)
 	var source memberapi.ArchiveSource
 	if v := h.View(); v.Server != nil {
 		source = memberapi.ArchiveSource{Ready: v.NotReadyMessage() == "", Leader: etcd.MemberID(v.Server.Server.Leader()) == v.Server.ID()}
