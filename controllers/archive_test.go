@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/diagnosis"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -115,6 +116,60 @@ func TestArchiveLifecycle(t *testing.T) {
 	wantNotFound[batchv1.Job](t, keyIn(s.cluster, "often-archive"))
 	s.wantArchiverAccess(false)
 	s.wantBackupHealth(metav1.ConditionTrue, "BackupRecent", "")
+}
+
+func (s *scheduleFixture) wantArchiveCoverage(want v1alpha1.ArchiveCoverage) {
+	s.t.Helper()
+	if got := s.settle(s.t, s.cluster).Status.RecoveryPoint; got.Archive != want || (got.ArchiveInterval != nil) != (want == v1alpha1.ArchiveCurrent) {
+		s.t.Errorf("status.recoveryPoint is %+v, want the archive %s", got, want)
+	}
+}
+
+// TestStoreRefusesArchiver revokes the key at the server, where no Kubernetes object shows it.
+func TestStoreRefusesArchiver(t *testing.T) {
+	t.Parallel()
+	s := newArchiveFixture(t)
+	s.wantArchiveCoverage(v1alpha1.ArchiveNone)
+	s.startArchive()
+	s.passStoreCheck()
+	s.wantArchiveCoverage(v1alpha1.ArchiveCurrent)
+	store := s.getStore()
+	store.Status.LastCheckTime = new(metav1.NewTime(s.now.Add(-time.Hour)))
+	updateStatus(t, store)
+
+	s.reportArchive(memberapi.ArchiveStatus{Reason: string(backupformat.BadKey)}) // That is no fault of the store.
+	s.wantScheduleCondition(v1alpha1.ConditionArchiving, metav1.ConditionFalse, "ArchiverFailing", "")
+	s.wantStoreReady(metav1.ConditionTrue, "Writable")
+
+	s.reportArchive(memberapi.ArchiveStatus{Reason: string(backupformat.BadCredentials)})
+	s.settleSchedule()
+	s.wantStoreReady(metav1.ConditionFalse, "ArchiveWriteFailed", "BadCredentials")
+	finishJob(t, s.probeJobKey(), true, backupformat.Result{}) // A check that passes does not overrule the archiver.
+	s.wantStoreReady(metav1.ConditionFalse, "ArchiveWriteFailed", "BadCredentials")
+	s.wantArchiveCoverage(v1alpha1.ArchiveInterrupted)
+	s.wantSteadyState()
+
+	set := cure.Follow(t, advice.SetS3Credentials)
+	for _, m := range []message.Message{s.backupHealthMessage(), s.storeMessage()} {
+		set.Reached(message.New(m.Explanation(), m.Advice[0]))
+	}
+	s.reportArchive(memberapi.ArchiveStatus{}) // The key works again for a moment, and the store does not wait for its next check.
+	s.settleSchedule()
+	s.wantStoreReady(metav1.ConditionUnknown, "Checking")
+	s.reportArchive(memberapi.ArchiveStatus{Reason: string(backupformat.BadCredentials)})
+	s.settleSchedule()
+
+	runCommand(t, set.Command("NEW_KEY_ID", "new", "NEW_SECRET_KEY", "new"))
+	s.Observer.Secrets.Forget(keyIn(s.cluster, "s3"))
+	s.settleSchedule()
+	s.reportArchive(memberapi.ArchiveStatus{})
+	s.settleSchedule()
+	set.Cured(s.passStoreCheck())
+	s.wantArchiveCoverage(v1alpha1.ArchiveCurrent)
+
+	s.reportArchive(memberapi.ArchiveStatus{CompleteAfter: 1 << 40, GapUnixMilli: 1})
+	s.settleSchedule()
+	s.wantArchiveCoverage(v1alpha1.ArchiveNone)
 }
 
 // TestFormerArchiverAdvice verifies that a new archive begins once the pod of an earlier Job is deleted.

@@ -155,12 +155,12 @@ func TestScheduleAdvice(t *testing.T) {
 	for _, step := range []backupStep{
 		{cure: cure.Follow(t, advice.CreateStoreSecret), cause: func() {}, values: []string{"DIRECTORY", directory}},
 		{cure: cure.Follow(t, advice.SetStoreSecretKey), cause: setKey("access-key-id", ""), values: []string{"FILE", filepath.Join(directory, "access-key-id")}},
-		{cure: cure.Follow(t, advice.RenameStoreSecretKey), cause: setKey("endpiont", "https://s3.example"), values: []string{"NEW_NAME", "endpoint"}},
+		{cure: cure.Follow(t, advice.RenameStoreSecretKey), cause: setKey("endpiont", "https://s3.example")},
 		{cure: cure.Follow(t, advice.RemoveStoreSecretKey), cause: setKey("comment", "x")},
 		{cure: cure.Follow(t, advice.AddStoreCredentials), cause: useSecret(""), follow: useSecret("s3")},
 		{cure: cure.Follow(t, advice.CorrectSecretName), cause: useSecret("typo"), values: []string{"SECRET", "s3"}},
-		{cure: cure.Follow(t, advice.CorrectStoreName), cause: edit(func(s *spec) { s.StoreName = "typo" }), values: []string{"STORE", mainStore}},
-		{cure: cure.Follow(t, advice.CorrectStoreName), values: []string{"STORE", mainStore}, cause: func() {
+		{cure: cure.Follow(t, advice.CorrectStoreName), cause: edit(func(s *spec) { s.StoreName = "typo" })},
+		{cure: cure.Follow(t, advice.CorrectStoreName), cause: func() {
 			edit(func(s *spec) { s.StoreName = "" })()
 			s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.StoreName = "typo" })
 		}},
@@ -170,8 +170,11 @@ func TestScheduleAdvice(t *testing.T) {
 		{cure: cure.Follow(t, advice.CorrectSchedule), cause: edit(func(s *spec) { s.Drill = &v1alpha1.BackupDrill{Schedule: "0 0 31 2 *"} }),
 			values: []string{"DRILL_CRON", "0 4 * * 0"}},
 		{cure: cure.Follow(t, advice.RemoveDrill), cause: s.rotateRecipient},
-		{cure: cure.Follow(t, advice.NameStore), values: []string{"STORE", s.createStore("other", "s3://other").Name},
-			cause: func() { s.recreateStore("volume://" + s.getPVC(0).Name) }},
+		{cure: cure.Follow(t, advice.NameStore), values: []string{"STORE", "other"}, cause: func() {
+			s.createStore("other", "s3://other")
+			s.createStore("third", "s3://third")
+			s.recreateStore("volume://" + s.getPVC(0).Name)
+		}},
 	} {
 		step.cause()
 		if step.cure.Reached(s.scheduleMessage(v1alpha1.ConditionScheduled)); step.follow != nil {
@@ -207,8 +210,8 @@ func TestScheduleRepeatsBackupAdvice(t *testing.T) {
 	raise := cure.Follow(t, advice.RaiseScheduleTimeout).Reached(b.backupMessage(v1alpha1.ConditionFailed))
 	raise.Reached(s.backupHealthMessage()).Reached(s.scheduleMessage(v1alpha1.ConditionScheduled))
 	s.wantSteadyState()
-	runCommand(t, raise.Command("DURATION", "9h"))
-	if timeout := s.getBackup(s.runBackup(true)).Spec.Timeout; timeout == nil || timeout.Duration != 9*time.Hour {
+	runCommand(t, raise.Command())
+	if timeout := s.getBackup(s.runBackup(true)).Spec.Timeout; timeout == nil || timeout.Duration != 12*time.Hour {
 		t.Errorf("the next backup has the timeout %v", timeout)
 	}
 	raise.Cured(s.backupHealthReason())
@@ -310,7 +313,11 @@ func TestDrillAdvice(t *testing.T) {
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Drill.Timeout.Duration = 10 * time.Minute })
 	s.now = s.now.Add(10 * time.Minute)
 	raise := cure.Follow(t, advice.RaiseDrillTimeout).Reached(s.scheduleMessage(v1alpha1.ConditionDrillSucceeded)).Reached(s.backupHealthMessage())
-	runCommand(t, raise.Command("DURATION", drillTimeout.String()))
+	runCommand(t, raise.Command())
+	if got := s.getSchedule().Spec.Drill.Timeout.Duration; got != 20*time.Minute {
+		t.Errorf("the advice has set the timeout to %s", got)
+	}
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Drill.Timeout.Duration = drillTimeout }) // The test's clock runs ahead.
 	if s.settleSchedule().Status.Drill == nil {
 		s.now = s.now.Add(time.Hour)
 	}

@@ -5,6 +5,7 @@ package controllers
 import (
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -17,12 +18,14 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/backups/drill"
 	builders "github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/cure"
 )
 
 // drillTimeout is long because the test's clock runs ahead of the API server's clock.
@@ -172,6 +175,89 @@ func TestDrillCycle(t *testing.T) {
 
 func (s *drillFixture) drillGauge(name string) float64 {
 	return s.readGauge(s.t, s.schedule, "quorate_schedule_"+name)
+}
+
+// requestDrill sets the annotation, and returns its value.
+func (s *drillFixture) requestDrill() string {
+	s.now = s.now.Add(time.Second)
+	value := v1alpha1.FormatRequest(v1alpha1.OperationDrill, "", s.now)
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) {
+		metav1.SetMetaDataAnnotation(&s.ObjectMeta, v1alpha1.AnnotationRequest, value)
+	})
+	return value
+}
+
+func (s *drillFixture) wantRequest(value string, phase v1alpha1.RequestPhase, substring string) {
+	s.t.Helper()
+	if r := s.settleSchedule().Status.Request; r == nil || r.Value != value || r.Phase != phase || !strings.Contains(r.Message, substring) {
+		s.t.Fatalf("status.request is %+v, want %s of %s with %q", r, phase, value, substring)
+	}
+}
+
+// TestDrillOnRequest verifies that each request gets one drill that begins after it, and that a repair shows at once.
+func TestDrillOnRequest(t *testing.T) {
+	t.Parallel()
+	s, wrongHash := newDrillFixture(t), expectedHash
+	wrongHash.Hash++
+	scheduled := s.wantDrillStarted()
+
+	first := s.requestDrill()
+	s.wantRequest(first, v1alpha1.RequestRunning, scheduled.Name)
+	s.etcd.SetHash(expectedHash)
+	s.makeClusterReady(scheduled)
+	s.wantRequest(first, v1alpha1.RequestRunning, "")
+	proven := s.getSchedule().Status.LastDrill.CompletionTime
+
+	s.now = s.now.Add(time.Minute)
+	s.etcd.SetHash(wrongHash)
+	s.makeClusterReady(s.wantDrillStarted())
+	s.wantDrillFinished(v1alpha1.DrillDifferent, metav1.ConditionFalse, "DrillDifferent", "")
+	s.wantRequest(first, v1alpha1.RequestFailed, "with other data")
+	if got := s.settle(t, s.cluster).Status.RecoveryPoint; got.Backup != s.backupName || !got.Scheduled || !proven.Equal(got.LastSuccessfulDrillTime) {
+		t.Errorf("status.recoveryPoint is %+v, want the drill of %s", got, proven)
+	}
+
+	again := cure.Follow(t, advice.RequestDrill).Reached(s.backupHealthMessage())
+	runCommand(t, again.Command()+" --wait=false")
+	second := s.getSchedule().Annotations[v1alpha1.AnnotationRequest]
+	s.failNthWrite(2, false) // The status does not record the drill's cluster.
+	s.reconcileWithRetries()
+	s.beforeWrite, s.afterWrite = nil, nil
+	s.etcd.SetHash(expectedHash)
+	s.makeClusterReady(s.wantDrillStarted())
+	s.wantDrillFinished(v1alpha1.DrillEqual, metav1.ConditionTrue, "DrillEqual", "")
+	s.wantRequest(second, v1alpha1.RequestCompleted, "up to revision 57")
+	again.Cured(s.backupHealthReason())
+}
+
+// TestDrillRequestEndsEarly verifies the requests that get no drill, and that none of them runs later.
+func TestDrillRequestEndsEarly(t *testing.T) {
+	t.Parallel()
+	s := newDrillFixture(t)
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Drill = nil })
+	refused := s.requestDrill()
+	add := cure.Follow(t, advice.AddDrill).Reached(s.plan().Drill.Decision.Refusal.In(advice.Scope{Namespace: s.cluster.Namespace}))
+	s.wantRequest(refused, v1alpha1.RequestFailed, add.Command())
+	s.wantSteadyState()
+
+	runCommand(t, add.Command())
+	c := s.wantDrillStarted()
+	s.wantRequest(refused, v1alpha1.RequestFailed, "no spec.drill")
+
+	canceled := s.requestDrill()
+	s.wantRequest(canceled, v1alpha1.RequestRunning, "")
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { delete(s.Annotations, v1alpha1.AnnotationRequest) })
+	s.wantRequest(canceled, v1alpha1.RequestFailed, "canceled")
+	s.etcd.SetHash(expectedHash)
+	s.makeClusterReady(c)
+	s.wantDrillFinished(v1alpha1.DrillEqual, metav1.ConditionTrue, "DrillEqual", "")
+	add.Cured(s.scheduleReason(v1alpha1.ConditionDrillSucceeded))
+
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) {
+		metav1.SetMetaDataAnnotation(&s.ObjectMeta, v1alpha1.AnnotationRequest, strings.Repeat("x", 300))
+	})
+	s.wantRequest(strings.Repeat("x", 250)+"...", v1alpha1.RequestFailed, "Drill@TIME")
+	s.wantSteadyState()
 }
 
 // TestDrillFails verifies that a failed drill reports its cause: at once for a damaged backup, and otherwise after the

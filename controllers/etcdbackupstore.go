@@ -17,9 +17,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/log"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -117,9 +119,24 @@ func (r *EtcdBackupStoreReconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Watches(&corev1.Pod{}, enqueueByLabel(v1alpha1.LabelStore)).
 		Watches(&v1alpha1.EtcdCluster{}, enqueueStores, builder.WithPredicates(clusterChangedExternally())).
 		Watches(&v1alpha1.EtcdBackupSchedule{}, enqueueStores, builder.WithPredicates(specChanged())).
+		Watches(&v1alpha1.EtcdBackupSchedule{}, handler.EnqueueRequestsFromMapFunc(r.mapToStore), builder.WithPredicates(storeFailureChanged())).
 		Watches(&v1alpha1.EtcdBackup{}, coalesceInherited(enqueueStores), builder.WithPredicates(specChanged())).
 		WithOptions(controllerOptions()).
 		Complete(newFairReconciler(r, r.CacheBudget, nil))
+}
+
+// mapToStore returns a request for the store of a schedule, which may be named only by its cluster.
+func (r *EtcdBackupStoreReconciler) mapToStore(ctx context.Context, o client.Object) []reconcile.Request {
+	s, c := o.(*v1alpha1.EtcdBackupSchedule), &v1alpha1.EtcdCluster{}
+	_ = r.Client.Get(ctx, client.ObjectKey{Namespace: s.Namespace, Name: s.Spec.ClusterName}, c) // The store is also polled.
+	return requestsForName(s, storeref.Name(s.Spec.StoreName, c))
+}
+
+// storeFailureChanged accepts the updates of a schedule in which its archiver begins or ceases to fail on the store.
+func storeFailureChanged() predicate.Predicate {
+	return updatePredicate(func(old, updated *v1alpha1.EtcdBackupSchedule) bool {
+		return old.Status.Record.Archive.StoreFails != updated.Status.Record.Archive.StoreFails
+	})
 }
 
 // enqueueStoreUsers enqueues the clusters that name a store, or the schedules that write to it, depending on kind.

@@ -189,6 +189,7 @@ func backupHealthChanged() predicate.Predicate {
 		}),
 		updatePredicate(func(old, updated *v1alpha1.EtcdBackupSchedule) bool {
 			return old.Generation != updated.Generation || !old.Status.NextScheduleTime.Equal(updated.Status.NextScheduleTime) ||
+				!old.Status.LastSuccessfulDrillTime.Equal(updated.Status.LastSuccessfulDrillTime) ||
 				!equality.Semantic.DeepEqual(archive.PublishedCondition(old), archive.PublishedCondition(updated)) ||
 				!old.Status.LastStoreCheckTime.Equal(updated.Status.LastStoreCheckTime) || (old.Status.Recovery == nil) != (updated.Status.Recovery == nil) ||
 				!equality.Semantic.DeepEqual(old.Status.LastDrill, updated.Status.LastDrill) ||

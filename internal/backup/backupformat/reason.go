@@ -1,5 +1,7 @@
 package backupformat
 
+import "slices"
+
 // Reason is the cause of a failed backup operation. api/reason documents each value under the same name.
 // This package cannot import it, because the member is built without the api module (docs/decisions/0038-api-module.md).
 type Reason string
@@ -30,6 +32,14 @@ func (r Reason) IsPermanentForRestore() bool {
 // IsOutage reports whether the store, or the service that grants access to it, may only be down for the moment.
 func (r Reason) IsOutage() bool {
 	return r == Unreachable || r == Interrupted || r == NoIdentity || r == Unknown
+}
+
+// IsStoreFailure reports whether the store refuses requests, or cannot be reached.
+func (r Reason) IsStoreFailure() bool {
+	return slices.Contains([]Reason{
+		AccessDenied, BadCredentials, NoIdentity, UntrustedCertificate, WrongBucket, StoreFull, ReadOnly,
+		Unreachable, Interrupted, BadLocation, StoreRefused, ProxyDenied,
+	}, r)
 }
 
 // IsUnusableBackup reports whether a restore has failed because the backup is missing, damaged, in cold storage or cannot be decrypted.

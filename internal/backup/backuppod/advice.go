@@ -23,7 +23,7 @@ var (
 		backupformat.BadCredentials: {advice.SetS3Credentials}, backupformat.NoIdentity: {advice.GrantCloudIdentity, advice.SetS3Credentials},
 		backupformat.AccessDenied: {advice.GrantStoreAccess, advice.SetS3Credentials}, // Some stores have no other answer to a wrong key.
 		backupformat.StoreRefused: {advice.CheckStoreServer}, backupformat.DeletionRefused: {advice.AllowStoreDeletion},
-		backupformat.WrongBucket: {advice.CreateBucket}, backupformat.BadLocation: {advice.CorrectStoreSetting},
+		backupformat.WrongBucket: {advice.CorrectStoreURL, advice.CreateBucket}, backupformat.BadLocation: {advice.CorrectStoreSetting},
 		backupformat.Unreachable: {advice.SetStoreEndpoint, advice.CheckStoreNetwork}, backupformat.ProxyDenied: {advice.AllowStoreInProxy},
 		backupformat.UntrustedCertificate: {advice.TrustStoreCA}, backupformat.ColdStorage: {advice.RehydrateObject},
 		backupformat.StoreFull: {advice.FreeStoreSpace}, backupformat.ReadOnly: {advice.CheckStoreServer},

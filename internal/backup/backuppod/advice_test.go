@@ -29,7 +29,7 @@ func TestAdvise(t *testing.T) {
 		{bucket, cluster, backupformat.BadCredentials, "", "SetS3Credentials"},
 		{bucket, cluster, backupformat.BadCredentials, "SynchronizeClocks", "SynchronizeClocks"},
 		{bucket, cluster, backupformat.BadCredentials, "DeleteForeignJob Wake $(reboot)", ""},
-		{bucket, cluster, backupformat.WrongBucket, "", "CreateBucket"},
+		{bucket, cluster, backupformat.WrongBucket, "", "CorrectStoreURL CreateBucket"},
 		{bucket, restore, backupformat.Damaged, "ExcludeFromRestore RestoreOtherHistory", "ExcludeFromRestore RestoreOtherHistory"},
 		{bucket, cluster, "OfALaterRelease", "", ""},
 		{identity, cluster, backupformat.NoIdentity, "", "GrantCloudIdentity AddStoreSecret"},

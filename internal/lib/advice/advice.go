@@ -38,6 +38,13 @@ func (a Advice) With(pairs ...any) Advice {
 	return Advice{}
 }
 
+// Suggest fills a placeholder that With has left open, and keeps all other values.
+func (a Advice) Suggest(placeholder, value string) Advice {
+	values := map[string]string{placeholder: value}
+	a.Text, a.Command = fillText(a.Text, values), fillCommand(a.Command, values)
+	return a
+}
+
 // Proven marks a last resort whose cause is proven, such as a failed Job or a corrupt log.
 func (a Advice) Proven() Advice {
 	a.IsProven = a.Name != ""

@@ -18,6 +18,11 @@ var (
 		"An unfinished backup also needs the former name, {store}")
 	NameStore = define("NameStore", "Create a suitable EtcdBackupStore, and set {fields} in the EtcdCluster. "+
 		"That has no effect on a schedule or a backup with its own spec.storeName", patchCluster(`spec.storeName="{store}"`))
+	UseOnlyStore = define("UseOnlyStore", "To use the only suitable store of this namespace, set {fields} in the EtcdCluster. "+
+		"That has no effect on a schedule or a backup with its own spec.storeName", patchCluster(`spec.storeName="{store}"`))
+	CorrectStoreURL = define("CorrectStoreURL", "If the bucket's name is wrong, correct spec.url in your manifest, and apply it as a new EtcdBackupStore {store}, "+
+		"because that field is immutable. Deleting the former object deletes no backup",
+		kubectl("delete etcdbackupstore."+group+" {store}"), kubectl("apply -f {manifest}"))
 	GiveCopyOwnStore = define("GiveCopyOwnStore", "Create another EtcdBackupStore, and set {fields} in the EtcdCluster. "+
 		"That has no effect on a schedule or a backup with its own spec.storeName",
 		patchCluster(`spec.storeName="{store}"`, `spec.bootstrap.restore.storeName="{original}"`)) // The bootstrap would follow spec.storeName.
@@ -31,6 +36,11 @@ var (
 
 	CreateStoreSecret = define("CreateStoreSecret", "Create Secret {secret} from a directory that has a file for each key, such as {keys}",
 		kubectl("create secret generic {secret} --from-file={directory}"))
+	CreateS3Secret = define("CreateS3Secret", "Create Secret {secret} with the credentials of the bucket. For another server than AWS, add the key endpoint",
+		kubectl("create secret generic {secret} --from-literal=access-key-id={newKeyId} --from-literal=secret-access-key={newSecretKey}"))
+	ApplySavedKeys = define("ApplySavedKeys", "Apply your saved copy of Secret {secret}. New keys cannot decrypt or verify the existing backups",
+		kubectl("apply -f {secret}.yaml"))
+	CreateBackupKeys  = define("CreateBackupKeys", "Only if the store has no backup yet, create new keys", plugin("backup-keys {secret}"))
 	CorrectSecretName = define("CorrectSecretName", "If the Secret's name is misspelled, set {fields} in EtcdBackupStore {store}",
 		patch("etcdbackupstore."+group+" {store}",
 			`spec.secretName="{secret}"`, `spec.encryption.secretName="{encryptionSecret}"`, `spec.signing.secretName="{signingSecret}"`))
@@ -93,6 +103,8 @@ var (
 		kubectl("annotate --overwrite "+thisSchedule+" "+group+"/delete-expired-until={time}"), deletes("the expired backups and segments"))
 
 	RaiseDrillTimeout = define("RaiseDrillTimeout", "If the drill only needs more time, set {fields}", patch(thisSchedule, `spec.drill.timeout="{duration}"`))
+	RequestDrill      = define("RequestDrill", "After the cause is fixed, prove that with a new drill", plugin("drill {cluster} --schedule {schedule}"))
+	AddDrill          = define("AddDrill", "To run a drill now and every week, add spec.drill", patch(thisSchedule, `spec.drill.interval="168h"`))
 	RemoveDrill       = define("RemoveDrill", "To do without drills, remove spec.drill", patch(thisSchedule, `spec.drill=null`))
 	AuditStoreWriters = define("AuditStoreWriters", "Do not rely on that backup, and find out whether another program has written to the store")
 )

@@ -30,12 +30,11 @@ var (
 	GrantStoreAccess    = define("GrantStoreAccess", "Check the permissions and the bucket's policy", see("docs/backup-stores.md#permissions"))
 	AllowStoreDeletion  = define("AllowStoreDeletion", "If the object is locked, keep backups for longer than the lock lasts. Otherwise allow deletions")
 	GrantVolumeAccess   = define("GrantVolumeAccess", "Let the Job's user, by default 65532, read and write the store's directory on PVC {pvc}")
-	CreateBucket        = define("CreateBucket", "If the bucket's name is wrong, create another EtcdBackupStore, because spec.url is immutable. "+
-		"Otherwise create the bucket, or check that the endpoint is the server that has it")
-	FreeStoreSpace    = define("FreeStoreSpace", "Free space in the store or raise its quota, and keep fewer backups")
-	CheckStoreServer  = define("CheckStoreServer", "Check the state, the settings and the log of the store's server or volume")
-	CheckStoreNetwork = define("CheckStoreNetwork", "Check that the store runs, and that DNS, NetworkPolicies and any proxy let pods reach it")
-	AllowStoreInProxy = define("AllowStoreInProxy", "Allow the store's host in the proxy. Or, in the store's Secret, "+
+	CreateBucket        = define("CreateBucket", "If the bucket's name is right, create the bucket, or check that the endpoint is the server that has it")
+	FreeStoreSpace      = define("FreeStoreSpace", "Free space in the store or raise its quota, and keep fewer backups")
+	CheckStoreServer    = define("CheckStoreServer", "Check the state, the settings and the log of the store's server or volume")
+	CheckStoreNetwork   = define("CheckStoreNetwork", "Check that the store runs, and that DNS, NetworkPolicies and any proxy let pods reach it")
+	AllowStoreInProxy   = define("AllowStoreInProxy", "Allow the store's host in the proxy. Or, in the store's Secret, "+
 		"set https-proxy or http-proxy with user and password, or list the host under no-proxy")
 	RehydrateObject = define("RehydrateObject", "Restore or rehydrate the object in the store, and limit the lifecycle rule to backups that no recovery needs")
 )

@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/backups/scope"
+	"github.com/quorate/quorate/internal/operator/backups/summary"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -69,7 +70,8 @@ func (o Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*B
 		Name: b.Name, WithoutQuorum: b.Spec.WithoutQuorum, Deleting: b.DeletionTimestamp != nil, DeleteData: deleteData,
 		Started: b.Status.StartTime != nil || saveJob != nil, MaybePartlyDeleted: b.Status.Record.MaybePartlyDeleted,
 		Outcome: observe.RecordedOutcome(b), Location: resource.BackupLocation(b, store, manifest), StoreName: storeref.OfBackup(b, cluster),
-		Cluster: src.State, ReplacedByRestore: findReplacingRestore(b, cluster), SaveJob: saveStatus, EraseJob: eraseStatus,
+		LongerTimeout: summary.LongerTimeout(resource.BackupJobTimeout(b)),
+		Cluster:       src.State, ReplacedByRestore: findReplacingRestore(b, cluster), SaveJob: saveStatus, EraseJob: eraseStatus,
 	}
 	res.Copy = o.observeCopy(ctx, res)
 	if err := o.observeBackupOrigin(ctx, b, res); err != nil {

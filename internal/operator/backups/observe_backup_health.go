@@ -75,6 +75,9 @@ func (o Observer) evaluateBackupHealth(
 		sources = append(sources, summarizeSchedule(&schedules[i], c, store))
 	}
 	h := o.checkStorePVC(ctx, health.Of(clusterBackups, sources, cluster, o.Now()), backups.Items)
+	if c != nil {
+		h.RecoveryPoint = summarizeRecoveryPoint(h, clusterBackups, schedules)
+	}
 	if storeref.OfRecovery(c) == "" {
 		if c != nil && c.Spec.Bootstrap != nil {
 			h = h.WithoutRecovery(c.Spec.Bootstrap.Copy,

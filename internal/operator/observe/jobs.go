@@ -103,13 +103,13 @@ func (o *Observer) observeJobPods(ctx context.Context, job *batchv1.Job, out *ba
 	}
 	err = o.inferJobState(ctx, job, out, jobPodSummary{len(pods), hasSucceeded, hasActive, deadlineExceeded})
 	failure := findLastFailure(job, pods, deadlineExceeded)
-	out.Conclude(success, failure, o.adviseFailure(ctx, job, failure)...)
+	out.Conclude(success, failure, o.AdviseOnFailure(ctx, job, failure)...)
 	return err
 }
 
-// adviseFailure returns the advice for the report of a pod, which may be nil. If the store or its Secret cannot be read, the advice has
+// AdviseOnFailure returns the advice for the report of a pod, which may be nil. If the store or its Secret cannot be read, the advice has
 // a placeholder or the usual keys.
-func (o *Observer) adviseFailure(ctx context.Context, job *batchv1.Job, failure *backupformat.Result) []advice.Advice {
+func (o *Observer) AdviseOnFailure(ctx context.Context, job *batchv1.Job, failure *backupformat.Result) []advice.Advice {
 	if failure == nil {
 		return nil
 	}

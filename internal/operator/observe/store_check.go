@@ -185,7 +185,7 @@ func (o *Observer) observeUnansweredJob(ctx context.Context, store string, last 
 	case status.PodProblem != "":
 		failure = &backupformat.Result{Reason: backupformat.Reason(reason.PodNotStarting), Message: "the Job's pod does not run: " + status.PodProblem}
 	default:
-		fixes = o.adviseFailure(ctx, res.WitnessJob, failure)
+		fixes = o.AdviseOnFailure(ctx, res.WitnessJob, failure)
 	}
 
 	if failure != nil {

@@ -132,7 +132,7 @@ func describeMissingStoreSecret(name, storeName string, store v1alpha1.EtcdBacku
 		}
 	}
 	return newStoreProblem(reason.SecretInvalid, fmt.Sprintf("There is no Secret %q in this namespace", name),
-		advice.CreateStoreSecret.With("secret", name, "keys", strings.Join(keys, ", ")), advice.CorrectSecretName.With(values...))
+		append(adviseOnMissingSecret(name, store, keys), advice.CorrectSecretName.With(values...))...)
 }
 
 func summarizeSecrets(store v1alpha1.EtcdBackupStoreSpec, secrets map[string]corev1.Secret) (s StoreSecrets) {
@@ -167,7 +167,8 @@ func checkSecretKeys(secret *corev1.Secret, store v1alpha1.EtcdBackupStoreSpec, 
 		if !slices.Contains(accessKeys, cmp.Or(backupformat.KeyAliases[key], key)) && !slices.Contains(protectionKeys, key) {
 			return newStoreProblem(reason.SecretInvalid,
 				fmt.Sprintf("Secret %q has the unknown key %s. The known keys are %s", secret.Name, key, strings.Join(expected, ", ")),
-				advice.RenameStoreSecretKey.With("secret", secret.Name, "key", key), advice.RemoveStoreSecretKey.With("secret", secret.Name, "key", key))
+				advice.RenameStoreSecretKey.With("secret", secret.Name, "key", key, "newName", findIntendedKey(key, expected, secret.Data)),
+				advice.RemoveStoreSecretKey.With("secret", secret.Name, "key", key))
 		}
 	}
 	for _, anyOf := range required {

@@ -64,7 +64,7 @@ func backupLabels(label, name string) map[string]string {
 // verification Restore a second one, which has no credentials, verifies the snapshot with the member image before the
 // first one writes the manifest. Neither is an init container, because those run before a mesh's sidecar carries traffic.
 func SaveJob(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster, in JobInputs) *batchv1.Job {
-	r := backupformat.Request{Timeout: backupJobTimeout(b), Selection: backupformat.Selection{Name: BackupName(b)}, Save: &backupformat.Save{
+	r := backupformat.Request{Timeout: BackupJobTimeout(b), Selection: backupformat.Selection{Name: BackupName(b)}, Save: &backupformat.Save{
 		Compression: toCompression(b.Spec.Compression), WithoutQuorum: b.Spec.WithoutQuorum, AwaitApproval: b.Spec.Verification == v1alpha1.VerificationRestore,
 	}}
 	if limit := b.Spec.MaxBytesPerSecond; limit != nil {
@@ -111,12 +111,12 @@ func EraseJob(b *v1alpha1.EtcdBackup, in JobInputs) *batchv1.Job {
 		owner = ref.Name.OwnerUID()
 	}
 	return in.newJob(backupOwner(b), EraseJobName(b.Name), b.Spec.Job, backupformat.Request{
-		Timeout: backupJobTimeout(b), Selection: backupformat.Selection{Name: BackupName(b)}, Delete: &backupformat.Delete{OwnerUID: owner},
+		Timeout: BackupJobTimeout(b), Selection: backupformat.Selection{Name: BackupName(b)}, Delete: &backupformat.Delete{OwnerUID: owner},
 	})
 }
 
-// backupJobTimeout returns the time limit for each Job of a backup.
-func backupJobTimeout(b *v1alpha1.EtcdBackup) time.Duration {
+// BackupJobTimeout returns the time limit for each Job of a backup.
+func BackupJobTimeout(b *v1alpha1.EtcdBackup) time.Duration {
 	if b.Spec.Timeout != nil {
 		return b.Spec.Timeout.Duration
 	}

@@ -19,6 +19,9 @@ const AnnotationDrillBackup = v1alpha1.GroupName + "/drill-backup"
 // AnnotationDrillBootstrap on the cluster of a drill is DrillBootstrapHash at that time, unless that was empty.
 const AnnotationDrillBootstrap = v1alpha1.GroupName + "/drill-bootstrap"
 
+// AnnotationDrillRequest on the cluster of a drill is the request that the drill answers, if any.
+const AnnotationDrillRequest = v1alpha1.GroupName + "/drill-request"
+
 // DrillScheduleName returns the name of the schedule whose drill created the cluster, or "" for any other cluster. Any
 // user can set the label, so the controller reference must match it.
 func DrillScheduleName(c *v1alpha1.EtcdCluster) string {

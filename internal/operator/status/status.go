@@ -52,6 +52,7 @@ func ForCluster(v View, previous []metav1.Condition, now metav1.Time) v1alpha1.E
 		AvailableVersion:    v.Desired.NewerPatch(),
 		PlaintextClients:    mergePlaintextClients(&v.Observation),
 		CompletedCARotation: v.Observation.Record.CompletedRotation,
+		RecoveryPoint:       v.Backups.RecoveryPoint,
 	}
 	s.Move, s.Record.Move = buildMoveStatus(v.cluster())
 	s.Hibernation = buildHibernationStatus(v.cluster().Hibernation())

@@ -52,7 +52,7 @@ type readiness struct {
 // Next returns the next action and the status of an EtcdBackupStore. It is a pure function.
 func Next(o Observation, now metav1.Time) Decision {
 	d := Decision{Status: *o.Store.Status.DeepCopy()}
-	r := o.decide(&d, now.Time)
+	r := o.withArchiverFailure(o.decide(&d, now.Time))
 	printer := diagnosis.NewPrinter(o.Store.Namespace, ptr.Deref(o.User.Cluster, v1alpha1.EtcdCluster{}).Name, nil)
 	ready := metav1.Condition{Type: v1alpha1.ConditionReady, Status: r.status, Reason: string(r.reason), Message: printer.Print(r.message)}
 	d.Status.ObservedGeneration, d.Status.PublicKey = o.Store.Generation, o.Secrets.PublicKey
@@ -66,7 +66,8 @@ func (o Observation) decide(d *Decision, now time.Time) readiness {
 	recorded := meta.FindStatusCondition(o.Store.Status.Conditions, v1alpha1.ConditionReady)
 	inputs := o.Inputs
 	inputs.Settings = cmp.Or(inputs.Settings, d.Status.Record.LastCheckInputs.Settings) // A result stays valid when the last user is deleted.
-	isCurrent := o.Problem == nil && recorded != nil && d.Status.LastCheckTime != nil && d.Status.Record.LastCheckInputs == inputs
+	hasResult := recorded != nil && d.Status.LastCheckTime != nil && !o.hasArchiverRecovered(*recorded)
+	isCurrent := o.Problem == nil && hasResult && d.Status.Record.LastCheckInputs == inputs
 	ready := readiness{metav1.ConditionUnknown, reason.Checking, message.New("A Job checks the store" + o.describeUser())}
 	if isCurrent {
 		ready = readiness{recorded.Status, reason.Reason(recorded.Reason), diagnosis.Read(d.Status.Conditions, d.Status.Diagnoses, recorded.Type)}
@@ -94,6 +95,21 @@ func (o Observation) decide(d *Decision, now time.Time) readiness {
 		d.Action = CreateJob
 	}
 	return ready
+}
+
+// withArchiverFailure overrules a successful check, which may be old, and writes other objects than the archiver. A failed
+// check stays, because its message has the answer of the store.
+func (o Observation) withArchiverFailure(r readiness) readiness {
+	hasNoOwnFailure := r.reason == reason.Writable || r.reason == reason.ArchiveWriteFailed
+	if hasNoOwnFailure && !o.ArchiverFailure.IsEmpty() {
+		return readiness{metav1.ConditionFalse, reason.ArchiveWriteFailed, o.ArchiverFailure}
+	}
+	return r
+}
+
+// hasArchiverRecovered reports whether the condition is outdated. It has replaced the result of the last check, so that is repeated.
+func (o Observation) hasArchiverRecovered(ready metav1.Condition) bool {
+	return ready.Reason == string(reason.ArchiveWriteFailed) && o.ArchiverFailure.IsEmpty()
 }
 
 // isCheckDue reports whether a check with the same inputs is repeated: after it has failed, or after a schedule's later

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -31,6 +32,8 @@ type Observation struct {
 	Inputs v1alpha1.InputHashes
 	// ScheduleCheckFailedAt is the start of the latest check of a schedule that has failed on this store, or zero.
 	ScheduleCheckFailedAt time.Time
+	// ArchiverFailure is empty unless the archiver of a schedule cannot use this store.
+	ArchiverFailure message.Message
 	// Job is the Job of the check, or nil. JobState is its state.
 	Job      *batchv1.Job
 	JobState backupplan.Job
@@ -45,9 +48,11 @@ func Observe(ctx context.Context, observer *observe.Observer, store *v1alpha1.Et
 	if err != nil {
 		return o, err
 	}
-	if o.ScheduleCheckFailedAt, err = findFailedScheduleCheck(ctx, observer.Cached, client.ObjectKeyFromObject(store)); err != nil {
+	_, schedules, err := ListDependents(ctx, observer.Cached, client.ObjectKeyFromObject(store))
+	if err != nil {
 		return o, err
 	}
+	o.ScheduleCheckFailedAt, o.ArchiverFailure = findFailedScheduleCheck(schedules), findArchiverFailure(schedules)
 	// A corrected Secret starts the next check, and the cache would hide it for minutes. An outage of many stores must not cause reads.
 	if ready := meta.FindStatusCondition(store.Status.Conditions, v1alpha1.ConditionReady); ready != nil && backupformat.Reason(ready.Reason).IsPermanent() {
 		observer.Secrets.Forget(client.ObjectKey{Namespace: store.Namespace, Name: store.Spec.SecretName})
@@ -66,13 +71,22 @@ func Observe(ctx context.Context, observer *observe.Observer, store *v1alpha1.Et
 	return o, err
 }
 
-func findFailedScheduleCheck(ctx context.Context, cache client.Reader, store client.ObjectKey) (latest time.Time, _ error) {
-	_, schedules, err := ListDependents(ctx, cache, store)
+func findFailedScheduleCheck(schedules []v1alpha1.EtcdBackupSchedule) (latest time.Time) {
 	for _, s := range schedules {
 		checked, at := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionStoreChecked), s.Status.LastStoreCheckTime
 		if checked != nil && checked.Reason == string(reason.StoreCheckFailed) && at != nil && at.After(latest) {
 			latest = at.Time
 		}
 	}
-	return latest, err
+	return latest
+}
+
+func findArchiverFailure(schedules []v1alpha1.EtcdBackupSchedule) message.Message {
+	for _, s := range schedules {
+		if s.Status.Record.Archive.StoreFails {
+			cause := diagnosis.Read(s.Status.Conditions, s.Status.Diagnoses, v1alpha1.ConditionArchiving)
+			return message.Newf("EtcdBackupSchedule %q cannot use the store", s.Name).Join(cause)
+		}
+	}
+	return message.Message{}
 }

@@ -56,9 +56,14 @@ func (o Observation) isBaseLost(period string) bool {
 
 func (o Observation) hasBase(period string, completedSince time.Time) bool {
 	return slices.ContainsFunc(o.Schedule.Backups, func(b summary.Backup) bool {
-		return b.Period == period && b.IsVerified() && b.DeletingSince.IsZero() && b.Revision >= o.Report.CompleteAfter &&
-			!b.Created.Before(o.DrillFailedAt) && !b.Completed.Before(completedSince)
+		return isBase(b, period, o.Report.CompleteAfter, o.DrillFailedAt) && !b.Completed.Before(completedSince)
 	})
+}
+
+// isBase reports whether the archive of a period continues a backup. The archive has no gap after the revision completeAfter.
+func isBase(b summary.Backup, period string, completeAfter int64, drillFailedAt time.Time) bool {
+	isUsable := b.IsVerified() && b.DeletingSince.IsZero() && !b.Created.Before(drillFailedAt)
+	return isUsable && b.Period == period && b.Revision >= completeAfter
 }
 
 // planBase sets the condition for an archiver that works, and asks for a backup if the period has no base.

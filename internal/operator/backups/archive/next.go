@@ -30,6 +30,7 @@ const (
 func Next(o Observation, now time.Time) (d Decision) {
 	if o.Enabled {
 		d.Status, d.Condition = o.Status, *cmp.Or(o.findPause(), o.findBlocker(), o.protectPredecessor(), &Condition{})
+		d.Status.StoreFails = false
 	}
 	if !o.Enabled || d.Condition.Reason != "" {
 		if !o.Job.Created.IsZero() && !o.Hibernating { // Members accept writes until they have stopped.
@@ -145,7 +146,8 @@ func (o Observation) diagnose(now time.Time) (_ Condition, isCertain bool) {
 		return Condition{metav1.ConditionFalse, reason.ArchiverFailing,
 			describeDivergence("The archive has writes that the cluster lacks (ArchiveDiverged), as after a volume was reverted. No new write is archived")}, false
 	case r.Failure != "":
-		m, isCertain = message.Newf("The archiver cannot store new writes (%s)", r.Failure).Join(failureMessages[r.Failure]), r.Failure.IsPermanent()
+		m = message.Newf("The archiver cannot store new writes (%s)", r.Failure).Join(failureMessages[r.Failure]).Advise(r.Advice...)
+		isCertain = r.Failure.IsPermanent()
 	case r.OtherTimeline != "":
 		return Condition{metav1.ConditionFalse, reason.OtherTimelineWrites, message.Newf("Timeline %s writes to the store under this cluster's name, "+
 			"so a recovery would not know which one to restore", r.OtherTimeline).Advise(advice.SeparateStores)}, true
@@ -196,6 +198,7 @@ func (o Observation) awaitArchiver(d *Decision, fault Condition, isCertain bool,
 		d.Condition = o.Condition
 	case isCertain || waited >= gracePeriod:
 		d.Condition = fault
+		d.Status.StoreFails = fault.Reason == reason.ArchiverFailing && o.Report.Failure.IsStoreFailure()
 	case !isNew && previous == reason.Archiving && !o.isArchiverNew(),
 		!isNew && slices.Contains([]reason.Reason{reason.ArchiveGap, reason.NoBase, reason.ArchiverFailing}, previous):
 		d.Condition = o.Condition

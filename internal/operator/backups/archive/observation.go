@@ -72,4 +72,6 @@ type Report struct {
 	// OtherTimeline is the ID of a timeline that writes under the cluster's name, or empty.
 	OtherTimeline string
 	Failure       backupformat.Reason
+	// Advice is how to end that failure.
+	Advice []advice.Advice
 }

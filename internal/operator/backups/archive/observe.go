@@ -2,6 +2,7 @@ package archive
 
 import (
 	"context"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -76,10 +77,16 @@ func (p *Part) observeCluster() {
 		obs.HasTimeline, obs.StartedEmpty = true, t.ForkRevision == 0 && len(sc.ClusterBackups) == 0
 	}
 
-	if last := s.Status.LastDrill; last != nil && last.Result == v1alpha1.DrillFailed {
-		obs.DrillFailedAt = last.CompletionTime.Time
-	}
+	obs.DrillFailedAt = findDrillFailure(s)
 	obs.HasPredecessor = len(scope.FindFormerLineages(s, c, s.Status.StoredClusters)) > 0
+}
+
+// findDrillFailure returns Observation.DrillFailedAt.
+func findDrillFailure(s *v1alpha1.EtcdBackupSchedule) time.Time {
+	if last := s.Status.LastDrill; last != nil && last.Result == v1alpha1.DrillFailed {
+		return last.CompletionTime.Time
+	}
+	return time.Time{}
 }
 
 // IsHibernating reports whether a cluster is to hibernate, and may still have a running member.

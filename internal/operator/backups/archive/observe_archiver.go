@@ -81,6 +81,9 @@ func (p *Part) observeArchiver(ctx context.Context, o *observe.Observer, in reso
 
 	reports, err := scope.AskAgents(ctx, o, c, secret.Data)
 	obs.AgentsAnswer, obs.Report = len(reports) > 0, findLatestArchiverReport(reports, id, o.Now())
+	if r := obs.Report; r != nil && r.Failure != "" {
+		r.Advice = o.AdviseOnFailure(ctx, p.desiredJob, &backupformat.Result{Reason: r.Failure}) // The cached Job lacks its volumes.
+	}
 	return err
 }
 

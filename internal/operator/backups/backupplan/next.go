@@ -206,7 +206,7 @@ func (o Observation) reportFailedJob() Decision {
 	if o.SaveJob.TimedOut {
 		m = m.Warn("spec.timeout is over")
 		if why == reason.Failed { // No more specific reason is known.
-			why, m = reason.DeadlineExceeded, m.Advise(o.fill(advice.RaiseScheduleTimeout).If(o.Schedule != ""), advice.RaiseBackupTimeout.If(o.Schedule == ""))
+			why, m = reason.DeadlineExceeded, m.Advise(o.adviseLongerTimeout())
 		}
 	}
 	return fail(why, m.Advise(o.fill(advice.MakeNewBackup)))
@@ -277,9 +277,16 @@ func (o Observation) SaveJobRejected(rejection message.Message, permanent bool) 
 	return waitWithWarning(reason.PodNotStarting, rejection.Note("Quorate tries again"))
 }
 
-// fill completes an advice with the names of the backup, its store and its schedule.
+// fill completes an advice with the names of the backup and its store.
 func (o Observation) fill(a advice.Advice) advice.Advice {
-	return a.With("backup", o.Name, "store", o.StoreName, "schedule", o.Schedule)
+	return a.With("backup", o.Name, "store", o.StoreName)
+}
+
+func (o Observation) adviseLongerTimeout() advice.Advice {
+	if o.Schedule == "" {
+		return advice.RaiseBackupTimeout
+	}
+	return advice.RaiseScheduleTimeout.With("schedule", o.Schedule, "duration", o.LongerTimeout).If(o.LongerTimeout != "")
 }
 
 func (o Observation) adviseJobSettings() advice.Advice {

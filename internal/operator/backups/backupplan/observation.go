@@ -35,6 +35,8 @@ type Observation struct {
 	ReplacedByRestore string
 	// StoreName names the EtcdBackupStore. It is empty if there is none.
 	StoreName string
+	// LongerTimeout is the value of spec.timeout to advise if a Job has run out of time. It is empty at the field's limit.
+	LongerTimeout string
 	// StoreProblem is why the next Job cannot use that store, VolumeProblem why it cannot use the store's PVC, and SecretProblem
 	// why it cannot use a Secret or its ServiceAccount. Each may be nil.
 	StoreProblem, VolumeProblem, SecretProblem *state.Problem

@@ -60,6 +60,9 @@ func (p *Part) createCluster(ctx context.Context, a *act.Actor) error {
 	}
 
 	cluster := resource.DrillCluster(sc.Schedule, source, d.Name, d.Backup, a.Self)
+	if d.Request != "" {
+		cluster.Annotations[resource.AnnotationDrillRequest] = d.Request
+	}
 	err := a.Client.Create(ctx, cluster, client.FieldOwner(act.FieldManager))
 	if apierrors.IsAlreadyExists(err) {
 		return act.NotYetf("there is an EtcdCluster %q already", d.Name) // The next observation shows its owner.

@@ -56,8 +56,12 @@ type Decision struct {
 	Name, Backup  string
 	Slot          time.Time
 	ActionMessage string
+	// Request is the request that the drill answers. It is set only with Begin, and may be empty.
+	Request string
 	// Outcome is set only with Record.
 	Outcome Outcome
+	// Refusal is empty unless the pending request fails without a drill.
+	Refusal message.Message
 
 	// Reason and Message describe the current state. They change only when the state does, never because time passes.
 	// Warn is true if the state needs the user's attention.

@@ -6,5 +6,6 @@
 //
 //   - Only one drill runs at a time. None starts while a temporary cluster of the schedule exists.
 //   - A running drill is rediscovered through its cluster. Its result is recorded once, before the cluster is deleted.
+//   - A request begins one drill. Its result is recorded together with that of the drill.
 //   - A cluster is deleted only if it was observed to belong to the schedule.
 package drill

@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/message"
+	"github.com/quorate/quorate/internal/operator/backups/summary"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
 
@@ -18,6 +19,21 @@ const pollInterval = 5 * time.Second
 
 // Next returns the next action and the status of a schedule's drills. It is a pure function.
 func Next(o Observation, now time.Time) Decision {
+	var refusal message.Message
+	if isIdle := o.TempCluster == nil && o.ActiveRun == nil; isIdle {
+		refusal = o.refuseRequest()
+	}
+	if !refusal.IsEmpty() {
+		o.Request = "" // The scheduled drills go on.
+	}
+
+	d := o.advance(now)
+	d.Refusal = refusal
+	return d
+}
+
+// advance returns the next step of the drill that runs or is due.
+func (o Observation) advance(now time.Time) Decision {
 	c := o.TempCluster
 	switch {
 	case c != nil && c.Deleting:
@@ -31,7 +47,7 @@ func Next(o Observation, now time.Time) Decision {
 	case c != nil:
 		return o.checkProgress(c, now)
 	case o.ActiveRun != nil:
-		return recordOutcome(Outcome{Run: *o.ActiveRun, Result: Failed, Message: message.Newf(
+		return o.recordOutcome(Outcome{Run: *o.ActiveRun, Result: Failed, Message: message.Newf(
 			"EtcdCluster %q of the drill was deleted, or lost its label or owner, before its data was compared. "+
 				"The next drill tries again.", o.ActiveRun.Name)})
 	}
@@ -44,13 +60,12 @@ func (o Observation) startIfDue(now time.Time) Decision {
 	case !o.SpecError.IsEmpty():
 		return Decision{Reason: reason.BadDrill, Warn: true, Message: o.SpecError.Note("No drill is made until that is fixed")}
 	case !o.Cluster.Found && !o.Drill.Suspended:
-		return Decision{Reason: reason.ClusterNotFound, Warn: true,
-			Message: message.Newf("There is no EtcdCluster %q in this namespace, and a drill copies its spec. No drill is made.", o.Cluster.Name)}
+		return Decision{Reason: reason.ClusterNotFound, Warn: true, Message: o.describeMissingCluster()}
 	}
 	history := timetable.State{Created: o.Created, EffectiveSince: o.EffectiveSince, StartedSlots: o.StartedSlots}
 	s := timetable.NextDrill(o.Drill, history, o.Backups, now)
-	if mayBeCorrected := o.LastFailed && o.Bootstrap != o.LastBootstrap; mayBeCorrected && s.Outcome != timetable.Run && !o.Drill.Suspended {
-		s = timetable.RepeatDrill(o.Drill, history, o.Backups, now)
+	if cause := o.findExtraCause(); cause != "" && s.Outcome != timetable.Run {
+		s = timetable.ExtraDrill(o.Drill, history, o.Backups, cause, now)
 	}
 	d := Decision{Reason: s.Reason, Message: message.New(s.Message), NextRun: s.NextRun, RequeueAfter: s.RequeueAfter}
 	switch {
@@ -66,10 +81,14 @@ func (o Observation) startIfDue(now time.Time) Decision {
 		d.Reason, d.Warn, d.RequeueAfter = reason.DrillRefused, true, time.Minute
 		d.Message = o.CreateError.Note("Quorate tries again").Advise(advice.RemoveDrill.With("schedule", o.Drill.Schedule))
 	default:
-		d.Action, d.Name, d.Backup, d.Slot = Begin, s.Name, s.Backup, s.Slot
+		d.Action, d.Name, d.Backup, d.Slot, d.Request = Begin, s.Name, s.Backup, s.Slot, o.Request
 		d.ActionMessage = fmt.Sprintf("%s EtcdBackup %q is restored into EtcdCluster %q, which is deleted afterwards.", s.Message, s.Backup, s.Name)
 	}
 	return d
+}
+
+func (o Observation) describeMissingCluster() message.Message {
+	return message.Newf("There is no EtcdCluster %q in this namespace, and a drill copies its spec. No drill is made.", o.Cluster.Name)
 }
 
 // checkProgress records the outcome of the running drill if it has finished or timed out, and waits otherwise.
@@ -90,22 +109,26 @@ func (o Observation) checkProgress(c *TempCluster, now time.Time) Decision {
 			outcome.Message = outcome.Message.Note(fmt.Sprintf("Verified segments of the archive: %d", outcome.VerifiedSegments))
 		}
 	case remaining <= 0:
+		longer := summary.LongerTimeout(o.Timeout)
 		outcome.Result = TimedOut
 		outcome.Message = message.Newf("EtcdBackup %q was not restored and compared within spec.drill.timeout, %s", c.Backup, o.Timeout).
-			Note("Last status: " + cmp.Or(c.WaitMessage, "unknown")).Advise(advice.RaiseDrillTimeout.With("schedule", o.Drill.Schedule))
+			Note("Last status: " + cmp.Or(c.WaitMessage, "unknown")).
+			Advise(advice.RaiseDrillTimeout.With("schedule", o.Drill.Schedule, "duration", longer).If(longer != ""))
 	default:
 		d := reportInProgress("EtcdBackup %q is being restored into EtcdCluster %q.", c.Backup, c.Name)
 		d.RequeueAfter = min(remaining, pollInterval)
 		return d
 	}
-	return recordOutcome(outcome)
+	return o.recordOutcome(outcome)
 }
 
 func reportInProgress(format string, args ...any) Decision {
 	return Decision{Reason: reason.Drilling, Message: message.Newf(format, args...)}
 }
 
-func recordOutcome(outcome Outcome) Decision {
+func (o Observation) recordOutcome(outcome Outcome) Decision {
+	outcome.Message = outcome.Message.Advise(advice.RequestDrill.With("schedule", o.Drill.Schedule).If(outcome.Result.IsFailure()))
+
 	d := reportInProgress("The drill of EtcdBackup %q has ended.", outcome.Backup)
 	d.Action, d.Name, d.Backup, d.Outcome, d.ActionMessage = Record, outcome.Name, outcome.Backup, outcome, outcome.Message.Explanation()
 	d.Warn = outcome.Result != Equal

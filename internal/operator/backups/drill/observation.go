@@ -37,6 +37,8 @@ type Observation struct {
 	// Bootstrap identifies the settings that a new drill would take from the cluster's spec.bootstrap, and LastBootstrap those of the
 	// last drill. Each is empty if there are none.
 	Bootstrap, LastBootstrap string
+	// Request is the value of the annotation for requests, unless the status has its result.
+	Request string
 	// OtherClusters names the EtcdClusters that may have the name of a drill, but do not belong to this schedule.
 	OtherClusters []string
 	// CreateError is empty unless the API server just rejected the temporary cluster.
@@ -59,6 +61,8 @@ type Run struct {
 	Started      time.Time
 	// Bootstrap is Observation.Bootstrap when the drill started.
 	Bootstrap string
+	// Request is the request that was pending when the drill started, or empty. A drill that ran before proves no repair.
+	Request string
 }
 
 // TempCluster is the observed state of a drill's temporary cluster.
@@ -80,12 +84,15 @@ type TempCluster struct {
 func (o Observation) AfterAction(d Decision, now time.Time) Observation {
 	switch d.Action {
 	case Begin:
-		run := Run{Name: d.Name, Backup: d.Backup, Started: now.Truncate(time.Second), Bootstrap: o.Bootstrap}
+		run := Run{Name: d.Name, Backup: d.Backup, Started: now.Truncate(time.Second), Bootstrap: o.Bootstrap, Request: d.Request}
 		o.TempCluster, o.ActiveRun = &TempCluster{Run: run}, &run
 		o.StartedSlots = append(slices.Clone(o.StartedSlots), d.Slot)
 	case Record:
 		o.ActiveRun, o.LastFinished = nil, d.Name
 		o.LastFailed, o.LastBootstrap = d.Outcome.Result.IsFailure(), d.Outcome.Bootstrap
+		if o.Request == d.Outcome.Request {
+			o.Request = ""
+		}
 	case Remove:
 		cluster := *o.TempCluster
 		cluster.Deleting = true

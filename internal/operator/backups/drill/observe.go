@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/scope"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
@@ -45,6 +46,7 @@ func Observe(ctx context.Context, o *observe.Observer, sc *scope.Scope) (*Part, 
 	s, p := sc.Schedule, &Part{Scope: sc}
 	p.Observation = Observation{Created: s.CreationTimestamp.Time, Cluster: Cluster{Name: s.Spec.SourceName(), Found: sc.State.Found}}
 	obs := &p.Observation
+	obs.Drill.Schedule, obs.Request = s.Name, findPendingRequest(s)
 	if c := sc.Cluster; c != nil {
 		lacksMembers := !c.Spec.Hibernated && !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionReady)
 		obs.Cluster.NotReady = lacksMembers || sc.State.HasFinding
@@ -67,12 +69,27 @@ func Observe(ctx context.Context, o *observe.Observer, sc *scope.Scope) (*Part, 
 	return p, p.observeRuns(ctx, o)
 }
 
+// findPendingRequest returns Observation.Request.
+func findPendingRequest(s *v1alpha1.EtcdBackupSchedule) string {
+	value := readRequest(s, v1alpha1.AnnotationRequest)
+	if r := s.Status.Request; r != nil && r.Value == value && r.Phase != v1alpha1.RequestRunning {
+		return ""
+	}
+	return value
+}
+
+// readRequest returns an annotation with a request as the status can hold it.
+func readRequest(o client.Object, annotation string) string {
+	const maxBytes = 253
+	return bounds.Truncate(o.GetAnnotations()[annotation], maxBytes)
+}
+
 // observeRuns finds the running drill and the earlier ones, in the status and by their clusters.
 func (p *Part) observeRuns(ctx context.Context, o *observe.Observer) error {
 	s, obs := p.Scope.Schedule, &p.Observation
 	var names []string
 	if running := s.Status.Drill; running != nil {
-		obs.ActiveRun = &Run{Name: running.Name, Backup: running.Backup, Started: running.StartTime.Time, Bootstrap: obs.Bootstrap}
+		obs.ActiveRun = &Run{Name: running.Name, Backup: running.Backup, Started: running.StartTime.Time, Bootstrap: obs.Bootstrap, Request: running.Request}
 		names = append(names, running.Name)
 	}
 	if last := s.Status.LastDrill; last != nil {

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -12,10 +13,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/backups/scope"
 )
 
-// maxDrillMessageLength is the API server's limit for status.lastDrill.message.
+// maxDrillMessageLength is the API server's limit for the messages of status.lastDrill and status.request.
 const maxDrillMessageLength = 2048
 
-// WriteStatus sets the fields about the last, the running and the next drill, and the condition DrillSucceeded.
+// WriteStatus sets the fields about the last, the running, the requested and the next drill, and the condition DrillSucceeded.
 func (p *Part) WriteStatus(out *scope.Status) {
 	o := p.Observation
 	out.NextDrillTime, out.Record.ObservedDrillSchedule, out.Drill = scope.TimeOrNil(p.Decision.NextRun), nil, nil
@@ -38,11 +39,42 @@ func (p *Part) WriteStatus(out *scope.Status) {
 			Duration: scope.DurationOrNil(outcome.Duration.Round(time.Second)),
 		}
 	}
+	if last := out.LastDrill; last != nil && last.Result == v1alpha1.DrillEqual {
+		out.LastSuccessfulDrillTime = last.CompletionTime.DeepCopy()
+	}
+
+	p.writeRequest(out)
 	out.SetCondition(v1alpha1.ConditionDrillSucceeded, p.Condition())
 }
 
+// writeRequest sets status.request. It must follow status.drill.
+func (p *Part) writeRequest(out *scope.Status) {
+	pending, previous := p.Observation.Request, ptr.Deref(out.Request, v1alpha1.RequestStatus{})
+	set := func(value string, phase v1alpha1.RequestPhase, m message.Message) {
+		text := bounds.Truncate(out.Printer.Print(m), maxDrillMessageLength)
+		if previous.Value != value || previous.Phase != phase || previous.Message != text {
+			out.Request = &v1alpha1.RequestStatus{Value: value, Phase: phase, Message: text, LastUpdateTime: out.Now}
+		}
+	}
+	hasEnded := p.Ended != nil && p.Ended.Request != ""
+	isItsDrillRunning := out.Drill != nil && out.Drill.Request == previous.Value
+
+	switch {
+	case !p.Decision.Refusal.IsEmpty():
+		set(pending, v1alpha1.RequestFailed, p.Decision.Refusal)
+	case pending != "":
+		set(pending, v1alpha1.RequestRunning, p.Decision.Message)
+	case hasEnded && p.Ended.Result.IsFailure():
+		set(p.Ended.Request, v1alpha1.RequestFailed, p.Ended.Message)
+	case hasEnded:
+		set(p.Ended.Request, v1alpha1.RequestCompleted, p.Ended.Message)
+	case previous.Phase == v1alpha1.RequestRunning && !isItsDrillRunning:
+		set(previous.Value, v1alpha1.RequestFailed, message.New("The request was canceled"))
+	}
+}
+
 func newDrillRun(b Run) *v1alpha1.BackupDrillRun {
-	return &v1alpha1.BackupDrillRun{Name: b.Name, Backup: b.Backup, StartTime: metav1.NewTime(b.Started)}
+	return &v1alpha1.BackupDrillRun{Name: b.Name, Backup: b.Backup, StartTime: metav1.NewTime(b.Started), Request: b.Request}
 }
 
 // Condition reports the result of the last drill or, before the first drill, the current decision. It is zero without spec.drill.

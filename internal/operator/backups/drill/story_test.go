@@ -26,6 +26,7 @@ import (
 //	begun NAME BACKUP STARTED         the drill recorded in the status
 //	cluster NAME BACKUP STARTED [leaving] [serving=..]
 //	bootstrap HASH                    failed-with HASH    the bootstrap of the last drill, which has failed
+//	request VALUE                     the pending request
 //	failed WORDS                      waiting WORDS
 //	promised REVISION COMPACT HASH    member NAME REVISION COMPACT HASH
 //	sha BACKEDUP RESTORED             behind              compacted           archived
@@ -92,6 +93,8 @@ func (s *story) applyInput(words []string) {
 		s.LastFailed, s.LastBootstrap = true, value
 	case "bootstrap":
 		s.Bootstrap = value
+	case "request":
+		s.Request = value
 	case "begun":
 		s.ActiveRun = &Run{Name: words[1], Backup: words[2], Started: mustParseTime(s.t, words[3])}
 	default:
@@ -164,6 +167,15 @@ func formatDecision(d Decision) string {
 		return "nothing\n"
 	}
 	var out strings.Builder
+	if !d.Refusal.IsEmpty() {
+		fmt.Fprintf(&out, "refused: %s\n", cure.Format(d.Refusal))
+	}
+	if d.Reason == "" {
+		return out.String()
+	}
+	if d.Request != "" {
+		fmt.Fprintf(&out, "for %s\n", d.Request)
+	}
 	if d.Action == Record {
 		d.ActionMessage = cure.Format(d.Outcome.Message)
 	}

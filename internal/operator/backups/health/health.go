@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/retention"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/message"
@@ -66,6 +67,8 @@ type Health struct {
 	LastVerifiedName string
 	// OverdueAt is when the state becomes Overdue unless it changes earlier. Zero means never.
 	OverdueAt time.Time
+	// RecoveryPoint is set only for an EtcdCluster.
+	RecoveryPoint *v1alpha1.RecoveryPoint
 }
 
 // Source holds the properties of one schedule that affect backup health.

@@ -29,9 +29,9 @@ func NextDrill(spec Spec, state State, backups []Backup, now time.Time) Decision
 	return withDrillBackup(d, backups)
 }
 
-// RepeatDrill starts a drill outside the slots, because the cause for which the last one failed may be corrected. Its slot is the current
-// minute, or a later one if that is needed for a new name.
-func RepeatDrill(spec Spec, state State, backups []Backup, now time.Time) Decision {
+// ExtraDrill starts a drill outside the slots, for a cause that is a sentence. Its slot is the current minute, or a later one if
+// that is needed for a new name.
+func ExtraDrill(spec Spec, state State, backups []Backup, cause string, now time.Time) Decision {
 	slot := truncateToMinute(now)
 	for _, started := range state.StartedSlots {
 		if !started.Before(slot) && started.Before(now.Add(MaxClockSkew)) {
@@ -40,8 +40,7 @@ func RepeatDrill(spec Spec, state State, backups []Backup, now time.Time) Decisi
 	}
 
 	return withDrillBackup(Decision{
-		Outcome: Run, Reason: reason.Due, Slot: slot, Name: DrillName(spec.Schedule, slot), NextRun: spec.nextRun(state, now),
-		Message: "The last drill has failed, and spec.bootstrap of the cluster has changed since.",
+		Outcome: Run, Reason: reason.Due, Slot: slot, Name: DrillName(spec.Schedule, slot), NextRun: spec.nextRun(state, now), Message: cause,
 	}, backups)
 }
 
@@ -54,6 +53,9 @@ func withDrillBackup(d Decision, backups []Backup) Decision {
 	}
 	return d
 }
+
+// HasVerified reports whether there is a backup for a drill.
+func HasVerified(backups []Backup) bool { return findNewestVerified(backups) != "" }
 
 // findNewestVerified returns the name of the newest verified backup, or "". Ties are broken by name, so that the input
 // order has no effect.
