@@ -60,8 +60,8 @@ func newRootCommand(sess *session.Session) *cobra.Command {
 		Short: "Inspect and operate etcd clusters managed by Quorate",
 		Long: `Inspect and operate etcd clusters managed by Quorate, using your own Kubernetes permissions.
 
-If you omit NAME, the only etcd cluster in the namespace is used. All kubectl connection flags are supported,
-including those not listed here.
+If you omit NAME, the only etcd cluster in the namespace is used, and status lists all. All kubectl connection
+flags are supported, including those not listed here.
 
 ` + exit.Help,
 		Version:       version.Version,
@@ -118,6 +118,7 @@ func addSubcommands(root *cobra.Command, sess *session.Session) {
 	)
 	addCommands("manage",
 		backup.NewBackupCommand(sess),
+		backup.NewDrillCommand(sess),
 		backup.NewRestoreCommand(sess),
 		undo.NewRevertCommand(sess),
 		keys.NewCommand(sess),

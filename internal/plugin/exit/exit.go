@@ -23,7 +23,8 @@ const Help = `Exit codes:
   0    success
   1    failure; the message says why and what to do
   2    invalid command line; nothing was done
-  3    action required: the cluster is stalled, paused, hibernated or has no quorum, or something blocks the command
+  3    action required: the cluster is stalled, paused, hibernated or has no quorum, its backups are not healthy,
+       or something blocks the command
   4    not confirmed; nothing was done
   130  interrupted, or the output was closed; an operation that has already started in the cluster continues`
 

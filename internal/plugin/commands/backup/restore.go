@@ -3,6 +3,7 @@ package backup
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"path"
 	"slices"
@@ -16,6 +17,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/storeref"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/lib/units"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
@@ -31,6 +33,8 @@ type restoreOptions struct {
 	into, image string
 	survivor    bool
 	lostMembers []string
+	// keepOldFor is nil for the operator's default.
+	keepOldFor *v1alpha1.Duration
 	// source is the backup that request stands for, and backupSummary describes it in the confirmation.
 	source        *v1alpha1.BackupSelector
 	job           *v1alpha1.JobTemplate
@@ -50,7 +54,7 @@ func NewRestoreCommand(sess *session.Session) *cobra.Command {
 		Use:   "restore [NAME]",
 		Short: "Restore a backup or a moment in place or into a new cluster",
 		Long: `Replace the data of a cluster with a backup. Before you confirm, the operator reports what would be lost. The old
-volumes are kept for a week. With --into, a new cluster is created and this one is not changed.
+volumes are kept for a week, or for --keep-old-for. With --into, a new cluster is created and this one is not changed.
 
 With an archive, --at and --revision restore exactly that moment, and the default is the archive's end. Without one,
 --at selects the newest backup until then, and the default is the newest in --store or spec.storeName. A backup needs
@@ -61,7 +65,7 @@ quorum is permanently lost.`,
 		Example: `  kubectl quorate restore demo --at 10m --dry-run
   kubectl quorate restore demo --backup demo-first
   kubectl quorate restore demo --backup demo-first --into demo-copy
-  kubectl quorate restore staging --store production`,
+  kubectl quorate restore staging --store production --keep-old-for 1h`,
 		Args:              session.MaxArgs(1),
 		ValidArgsFunction: sess.CompleteWith(sess.ClusterNames),
 		RunE: sess.RunE(func(ctx context.Context, args []string) error {
@@ -86,12 +90,23 @@ quorum is permanently lost.`,
 	flags.StringVar(&options.into, "into", "", "restore into a new cluster with this name and the same spec")
 	flags.BoolVar(&options.survivor, "survivor", false, "restore from the most up-to-date member; when quorum is lost, or when the status offers it")
 	flags.StringSliceVar(&options.lostMembers, "lost-member", nil, "with --survivor: ID of a member that will never run again, anywhere")
+	flags.Func("keep-old-for", "`DURATION` for which the old volumes are kept, such as 0s, 1h or 3d; defaults to 7d", options.setKeepOldFor)
 	confirmation.AddFlags(flags)
 	w.AddFlags(flags)
 	_ = cmd.RegisterFlagCompletionFunc("backup", sess.CompleteWith(func(ctx context.Context, args []string) ([]string, error) {
 		return backupNames(ctx, sess, args)
 	}))
 	return cmd
+}
+
+func (o *restoreOptions) setKeepOldFor(text string) error {
+	const limit = 365 * 24 * time.Hour // that of spec.keepOldFor
+	d, err := v1alpha1.ParseDuration(text)
+	if err != nil || d < 0 || d > limit || d%time.Second != 0 {
+		return errors.New("use whole seconds up to 365d, such as 0s, 1h or 3d")
+	}
+	o.keepOldFor = &v1alpha1.Duration{Duration: d}
+	return nil
 }
 
 // explainExternalSource returns a usage error if a command without an EtcdCluster refers to an external etcd, or else nil.
@@ -149,6 +164,8 @@ func (o *restoreOptions) resolve(ctx context.Context, sess *session.Session, c *
 	switch {
 	case o.survivor && (o.request != storejob.Request{} || o.into != ""):
 		return exit.UsageErrorf("--survivor restores from a member's data and cannot be combined with --backup or --into, nor with a moment or a store")
+	case o.keepOldFor != nil && (o.survivor || o.into != ""):
+		return exit.UsageErrorf("--keep-old-for cannot be combined with --survivor or --into, which replace no volumes")
 	case o.survivor:
 		return nil
 	case o.request.Backup == "" && o.request.Store == "" && o.request.Moment.IsZero():
@@ -186,8 +203,7 @@ func adviseOnArchive(request storejob.Request, selected *storejob.Selected) stri
 	case !request.Moment.IsZero():
 		return ""
 	case selected.Point != nil:
-		return ". This is the end of the archive, so it includes any mistake made until then. " +
-			"To undo one, find it with `kubectl quorate history`, and add --at or --revision"
+		return ". This is the end of the archive, so it includes any mistake made until then. " + adviseOnHistory(selected.Name)
 	case !selected.HasArchive:
 		return ""
 	case request.Backup == "":
@@ -195,6 +211,14 @@ func adviseOnArchive(request storejob.Request, selected *storejob.Selected) stri
 	}
 	return fmt.Sprintf(". Only this backup is restored, although %s archives its later writes. For those, replace --backup with --at or --revision",
 		selected.Cluster.Name)
+}
+
+// adviseOnHistory names the cluster whose writes are restored. For a copy, that is not the cluster of the command.
+func adviseOnHistory(backup backupformat.Name) string {
+	if !advice.IsPlainWord(backup.Namespace()) || !advice.IsPlainWord(backup.Cluster()) {
+		return "To undo one, add --at or --revision"
+	}
+	return fmt.Sprintf("To undo one, find it with `kubectl quorate -n %s history %s`, and add --at or --revision", backup.Namespace(), backup.Cluster())
 }
 
 // restoreIntoNewCluster creates a cluster with the spec of c that bootstraps from the backup. It is a copy only if c is

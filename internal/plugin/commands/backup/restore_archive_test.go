@@ -31,7 +31,7 @@ func TestRestoreMoment(t *testing.T) {
 		{at, archived, "|2026-01-31T12:00:00Z|0", "the state of prod/demo at 2026-01-31T12:00:00Z"},
 		{revision, archived, "||70", "revision 70"},
 		{storejob.Request{}, archived, "|2026-01-31T12:00:00Z|0", "includes any mistake"},
-		{storejob.Request{}, clockAhead, "||70", "includes any mistake"},
+		{storejob.Request{}, clockAhead, "||70", "`kubectl quorate -n prod history demo`"},
 		{storejob.Request{Backup: "base"}, backupformat.Recovery{}, "base.u1||0", "Only this backup is restored"},
 		{at, backupformat.Recovery{Backup: base.Name}, "base.u1||0", "lacks the writes of the last 9h"},
 		{revision, backupformat.Recovery{Backup: base.Name}, "", "has no archive"},

@@ -36,6 +36,7 @@ func restoreInPlace(
 	podsettings.AddMetadata(r, c.Spec.CommonMetadata)
 	if !options.survivor {
 		r.Spec.Source, r.Spec.Backup, r.Spec.Job = v1alpha1.RestoreSourceBackup, options.source, options.job
+		r.Spec.KeepOldFor = options.keepOldFor
 	}
 	if err := checkNoEarlierRestore(ctx, sess, r); err != nil {
 		return err

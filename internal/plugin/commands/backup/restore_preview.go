@@ -23,19 +23,20 @@ import (
 // confirmRestore shows what r replaces, and reports whether to proceed. If the cluster's status has no timeline, as
 // after an interrupted restore, it sets the one that the operator previews.
 func confirmRestore(ctx context.Context, sess *session.Session, r *v1alpha1.EtcdRestore, source restoreOptions, options session.ConfirmOptions) (bool, error) {
-	var effect string
-	if !options.Yes || options.DryRun || r.Spec.ReplacesClusterID == "" {
-		preview := r.DeepCopy()
-		if source.state != nil {
-			metav1.SetMetaDataAnnotation(&preview.ObjectMeta, backupformat.AnnotationSelectedState, source.state.Encode())
-		}
-
-		var err error
-		if effect, err = previewRestore(ctx, sess, preview); err != nil {
-			return false, err
-		}
-		r.Spec.ReplacesClusterID = cmp.Or(r.Spec.ReplacesClusterID, preview.Status.FormerClusterID)
+	preview := r.DeepCopy()
+	if source.state != nil {
+		metav1.SetMetaDataAnnotation(&preview.ObjectMeta, backupformat.AnnotationSelectedState, source.state.Encode())
 	}
+	describe := previewRestore
+	if isOnlyForLog := options.Yes && !options.DryRun && r.Spec.ReplacesClusterID != ""; isOnlyForLog {
+		describe = previewForLog
+	}
+	effect, err := describe(ctx, sess, preview)
+	if err != nil {
+		return false, err
+	}
+	r.Spec.ReplacesClusterID = cmp.Or(r.Spec.ReplacesClusterID, preview.Status.FormerClusterID)
+
 	var description strings.Builder
 	output.PrintParagraph(&description, "Replaces", fmt.Sprintf("timeline %s of %s", cmp.Or(r.Spec.ReplacesClusterID, "(unknown)"), r.Spec.ClusterName))
 	label := "Backup"
@@ -81,6 +82,35 @@ func previewRestore(ctx context.Context, sess *session.Session, r *v1alpha1.Etcd
 		}
 	})
 	return description, err
+}
+
+// logPreviewTimeout is how long a preview may delay a restore that is already confirmed.
+const logPreviewTimeout = 20 * time.Second
+
+// previewForLog is previewRestore for a restore that is already confirmed. A preview that is slow or blocked does not stop it,
+// because the restore makes the same checks, and may be able to wait for the cause.
+func previewForLog(ctx context.Context, sess *session.Session, r *v1alpha1.EtcdRestore) (effect string, err error) {
+	if err := sess.CreateTimestamped(ctx, r, r.Spec.ClusterName); err != nil {
+		return "", err
+	}
+	defer func() { err = cmp.Or(err, sess.DeleteByUID(ctx, r)) }()
+
+	w := session.WaitOptions{Wait: true, Timeout: logPreviewTimeout}
+	err = sess.WaitForObject(ctx, r, w.NeverSilent(), "Nothing was done.", func(context.Context) (string, bool, error) {
+		c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete)
+		if c == nil || r.Status.ObservedGeneration < r.Generation {
+			return "", false, nil
+		}
+		if effect = diagnosis.ForDisplay(r.Status.Conditions, r.Status.Diagnoses, c.Type).Cause; c.Reason == string(reason.DryRun) {
+			return "", true, nil
+		}
+		effect = "Unknown. " + effect
+		return "", c.Reason == string(reason.DryRunBlocked) || checkRestoreNotStalled(r, true) != nil, nil
+	})
+	if hasTimedOut := session.IsDetached(err) && ctx.Err() == nil; hasTimedOut {
+		return cmp.Or(effect, "Unknown. The operator has not answered in time."), nil
+	}
+	return effect, err
 }
 
 // stalePreviewAge is the age at which a dry-run EtcdRestore is assumed to have no command waiting for it.

@@ -87,7 +87,8 @@ func TestRestoreWithdrawn(t *testing.T) {
 					plugintest.NewCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "RestoreFailed", "The backup is no good."),
 				}
 				if test.started {
-					updated := c.DeepCopy()
+					updated := &v1alpha1.EtcdCluster{}
+					plugintest.Must(t, api.Get(t.Context(), client.ObjectKeyFromObject(c), updated))
 					updated.Status.Record.Restore = &v1alpha1.RestoreRecord{Name: r.Name, UID: string(r.UID), Source: r.Spec.Source}
 					plugintest.Must(t, api.Status().Update(t.Context(), updated))
 				}
@@ -327,7 +328,7 @@ func TestRestoreNewestInStore(t *testing.T) {
 	schedule := &v1alpha1.EtcdBackupSchedule{Spec: v1alpha1.EtcdBackupScheduleSpec{ClusterName: c.Name, StoreName: "main"}}
 	schedule.Name, schedule.Spec.Template.Job.PriorityClassName = "nightly", "backups"
 	hasJobSettings := func(job *v1alpha1.JobTemplate) bool { return job != nil && job.PriorityClassName == "backups" }
-	sess := plugintest.NewSession(t, nil, c, schedule, plugintest.NewStore("main"))
+	sess := plugintest.NewSession(t, answerPreviews(reason.DryRun), c, schedule, plugintest.NewStore("main"))
 	catalogs := plugintest.Catalogs{Entries: map[string][]backupformat.CatalogEntry{"main": {{Name: name, CreatedAt: time.Now()}}}}
 	catalogs.Result.Check.Recovery = &backupformat.Recovery{Backup: name}
 	catalogs.Serve(t, sess)

@@ -39,13 +39,18 @@ type BackupSummary struct {
 	Message string `json:"message"`
 	// Advice has the user's target flags in its commands.
 	Advice []v1alpha1.Advice `json:"advice,omitempty"`
+
+	// requiredAction is set only for a schedule.
+	requiredAction requiredAction
 }
 
 // newBackupSummary describes an object by a condition, which may be nil. The status bad is a problem.
 func newBackupSummary(kind string, o client.Object, subject string, c *metav1.Condition, bad metav1.ConditionStatus, all []v1alpha1.Diagnosis) BackupSummary {
 	c = cmp.Or(c, &metav1.Condition{Reason: "NotSeen", Message: "The operator has not reconciled it yet."})
 	d := diagnosis.ForDisplay([]metav1.Condition{*c}, all, c.Type)
-	return BackupSummary{kind, o.GetName(), o.GetNamespace(), subject, c.Status == bad, c.Reason, d.Cause, d.Advice}
+	return BackupSummary{
+		Kind: kind, Name: o.GetName(), Namespace: o.GetNamespace(), Subject: subject, Problem: c.Status == bad, Reason: c.Reason, Message: d.Cause, Advice: d.Advice,
+	}
 }
 
 func summarizeStore(s *v1alpha1.EtcdBackupStore) BackupSummary {
@@ -61,7 +66,9 @@ func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule) BackupSummary {
 	if meta.IsStatusConditionFalse(s.Status.Conditions, v1alpha1.ConditionDrillSucceeded) && (c == nil || c.Status != metav1.ConditionFalse) {
 		c = meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionDrillSucceeded)
 	}
-	return newBackupSummary(v1alpha1.KindEtcdBackupSchedule, s, s.Spec.SourceName(), c, metav1.ConditionFalse, s.Status.Diagnoses)
+	summary := newBackupSummary(v1alpha1.KindEtcdBackupSchedule, s, s.Spec.SourceName(), c, metav1.ConditionFalse, s.Status.Diagnoses)
+	summary.requiredAction = findRequiredActionOfExternal(s, summary)
+	return summary
 }
 
 func summarizeBackup(b *v1alpha1.EtcdBackup) BackupSummary {
@@ -126,7 +133,10 @@ func summarizeStoresOf(ctx context.Context, sess *session.Session, source string
 		return nil // A user who may not list these objects still gets the rest of the status.
 	}
 	for _, name := range inv.StoresToRead(source) {
-		s := BackupSummary{v1alpha1.KindEtcdBackupStore, name, inv.Namespace, "", true, string(reason.StoreNotFound), "Create it, or correct storeName.", nil}
+		s := BackupSummary{
+			Kind: v1alpha1.KindEtcdBackupStore, Name: name, Namespace: inv.Namespace,
+			Problem: true, Reason: string(reason.StoreNotFound), Message: "Create it, or correct storeName.",
+		}
 		if store, err := inv.Store(name); err == nil {
 			s = summarizeStore(store)
 			s.Advice = sess.TargetFlags().AddToAdvice(s.Advice)
@@ -146,15 +156,16 @@ func showExternal(ctx context.Context, sess *session.Session, out io.Writer, sou
 	if summaries = append(summaries, summarizeStoresOf(ctx, sess, source)...); len(summaries) == 0 {
 		return fmt.Errorf("%s has no schedule and no backup in the namespace %s. Run `kubectl quorate status -A` to list all", source, sess.Namespace)
 	}
+	required := joinRequiredActions(false, listRequiredActions(nil, summaries)...)
 	if format.IsStructured() {
-		return format.Print(out, summaries)
+		return cmp.Or(format.Print(out, summaries), required)
 	}
 	fmt.Fprintf(out, "%s in namespace %s is an etcd that Quorate only backs up.\n\n", source, sess.Namespace)
 	var shown diagnosis.Shown
 	for _, s := range summaries {
 		s.print(out, &shown)
 	}
-	return nil
+	return required
 }
 
 func (s BackupSummary) asTopic() topic {

@@ -42,7 +42,8 @@ func TestProblemsCoverStoresAndExternalBackups(t *testing.T) {
 		output.JSON: {`"kind": "EtcdBackupStore"`, `"name": "hourly"`, `"command": "kubectl -n prod create`},
 	} {
 		sess := newBackupSession(t)
-		plugintest.Must(t, showClusters(t.Context(), sess, listOptions{allNamespaces: true, onlyProblems: true}, format))
+		err := showClusters(t.Context(), sess, listOptions{allNamespaces: true, onlyProblems: true}, format)
+		plugintest.RequireExitCode(t, err, exit.Stalled, "prod/external.kube has unhealthy backups")
 		plugintest.RequireOutput(t, sess, want...)
 		if printed := fmt.Sprint(sess.Out); strings.Contains(printed, "good") || strings.Contains(printed, "superseded") {
 			t.Error("an object without a problem is listed")
@@ -52,7 +53,7 @@ func TestProblemsCoverStoresAndExternalBackups(t *testing.T) {
 
 func TestStatusOfExternalEtcd(t *testing.T) {
 	sess := newBackupSession(t)
-	plugintest.Must(t, showExternal(t.Context(), sess, sess.Out, "external.kube", output.Text))
+	plugintest.RequireExitCode(t, showExternal(t.Context(), sess, sess.Out, "external.kube", output.Text), exit.Stalled, "BackupBlocked")
 	plugintest.RequireOutput(t, sess, "No backup can start.", "Store bad (s3://bad): SecretInvalid")
 	plugintest.RequireExitCode(t, showExternal(t.Context(), sess, sess.Out, "external.nope", output.Text), exit.Failed, "no schedule")
 }

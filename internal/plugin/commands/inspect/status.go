@@ -1,6 +1,7 @@
 package inspect
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,10 +26,12 @@ func NewStatusCommand(sess *session.Session) *cobra.Command {
 		Use:   "status [NAME]",
 		Short: "Show the status of etcd clusters and the next step",
 		Long: `Show the status of a cluster: what Quorate is doing or waiting for, your next step, members, database sizes, alarms,
-certificates, authentication and backups. Without NAME, list all clusters in the namespace, the most urgent first,
-and then the backup stores and the backups of each external etcd. For one of those, NAME is external.SECRETNAME.
+certificates, authentication, backups, and what a disaster would lose now. Without NAME, list all clusters in the
+namespace, the most urgent first, and then the backup stores and the backups of each external etcd. For one of those,
+NAME is external.SECRETNAME.
 
-The exit code is 3 if a cluster is stalled (action required) or has no quorum.`,
+The exit code is 3 if a cluster is stalled (action required), has no quorum, or its scheduled backups are not healthy.
+Backups do not count before the first one has ended, or with --watch.`,
 		Example: `  kubectl quorate status -A
   kubectl quorate status demo
   kubectl quorate status demo -o json | jq -r '.advice[0].command'`,
@@ -67,22 +70,35 @@ func showCluster(ctx context.Context, sess *session.Session, args []string, form
 	}
 	s, _ := observeCluster(ctx, sess, c) // The Summary shows the error.
 	s.complete(sess.TargetFlags())
-	requiredAction := checkNoActionRequired(c)
-	if requiredAction == nil && s.isQuorumOutdated {
-		requiredAction = exit.Errorf(exit.Stalled, "%s has no quorum", c.Name)
-	}
+	required := joinRequiredActions(false, s.findRequiredAction())
 	if format.IsStructured() {
-		if err := format.Print(sess.Out, s); err != nil {
-			return err
-		}
-		return requiredAction
+		return cmp.Or(format.Print(sess.Out, s), required)
 	}
+
 	s.print(sess.Out)
-	if !watch || etcdcluster.IsReady(c) {
-		return requiredAction
+	switch {
+	case !watch:
+		return required
+	case s.Ready && !s.Stalled: // --watch ends with Ready, whatever the backups do.
+		return nil
 	}
 	fmt.Fprintln(sess.Out)
-	return sess.WaitForCluster(ctx, session.WaitOptions{Wait: true}, c, "Quorate continues in the background.", etcdcluster.ReadyOrStalled)
+	return watchCluster(ctx, sess, c)
+}
+
+// watchCluster prints the progress until the cluster is Ready, and its pods agree.
+func watchCluster(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) error {
+	return sess.WaitForCluster(ctx, session.WaitOptions{Wait: true}, c, "Quorate continues in the background.", func(c *v1alpha1.EtcdCluster) (bool, error) {
+		if isReady, err := etcdcluster.ReadyOrStalled(c); !isReady || err != nil {
+			return false, err
+		}
+
+		s := summarize(c)
+		if s.readPodsOf(ctx, sess, c); s.isOutdated {
+			return false, fmt.Errorf("%s: %s", s.Reason, s.Message) // An error without an exit code is printed as progress.
+		}
+		return true, nil
+	})
 }
 
 // formatQueryError returns the error as a sentence, without the advice to run the status command.
@@ -91,16 +107,4 @@ func formatQueryError(err error) string {
 		err = unavailable.Cause
 	}
 	return strings.TrimSuffix(err.Error(), ".") + "."
-}
-
-// checkNoActionRequired returns an exit.Stalled error if the cluster is stalled or has lost quorum. The error is brief,
-// because the advice has already been printed.
-func checkNoActionRequired(c *v1alpha1.EtcdCluster) error {
-	if etcdcluster.CheckNotStalled(c) != nil {
-		return exit.Errorf(exit.Stalled, "%s is stalled", c.Name)
-	}
-	if etcdcluster.HasLostQuorum(c) {
-		return exit.Errorf(exit.Stalled, "%s has no quorum", c.Name)
-	}
-	return nil
 }

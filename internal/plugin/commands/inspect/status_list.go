@@ -7,13 +7,13 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/fleet"
-	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
@@ -45,10 +45,11 @@ func showClusters(ctx context.Context, sess *session.Session, o listOptions, for
 	if err != nil {
 		fmt.Fprintf(sess.ErrOut, "Warning: stores and backups of an external etcd may be missing: %v.\n", err)
 	}
+	required := joinRequiredActions(o.allNamespaces, listRequiredActions(all, backups)...)
 	backups = slices.DeleteFunc(backups, func(s BackupSummary) bool { return o.onlyProblems && !s.Problem })
 	switch {
 	case format.IsStructured():
-		return cmp.Or(format.Print(sess.Out, appendItems(appendItems([]any{}, shown), backups)), joinRequiredActions(all, o.allNamespaces))
+		return cmp.Or(format.Print(sess.Out, appendItems(appendItems([]any{}, shown), backups)), required)
 	case len(all) == 0 && o.allNamespaces:
 		fmt.Fprintln(sess.Out, "No EtcdClusters found in any namespace. To create one, see", output.DocsURL("first-cluster.md"))
 	case len(all) == 0:
@@ -61,24 +62,40 @@ func showClusters(ctx context.Context, sess *session.Session, o listOptions, for
 		printTotals(sess.Out, all, o)
 	}
 	printBackupTable(sess.Out, backups, o.allNamespaces)
-	return joinRequiredActions(all, o.allNamespaces)
+	return required
 }
 
 // listSummaries returns the clusters in a namespace, or in all if that is empty.
-func listSummaries(ctx context.Context, sess *session.Session, namespace string) (summaries []Summary, err error) {
-	flags := sess.TargetFlags()
-	err = sess.VisitPages(ctx, &v1alpha1.EtcdClusterList{}, func(o runtime.Object) error {
-		c := o.(*v1alpha1.EtcdCluster)
+func listSummaries(ctx context.Context, sess *session.Session, namespace string) (summaries []Summary, _ error) {
+	var clusters []*v1alpha1.EtcdCluster
+	err := sess.VisitPages(ctx, &v1alpha1.EtcdClusterList{}, func(o runtime.Object) error {
+		clusters = append(clusters, o.(*v1alpha1.EtcdCluster))
+		return nil
+	}, client.InNamespace(namespace))
+	if err != nil || len(clusters) == 0 {
+		return nil, err
+	}
+	pods, podsErr := listMemberPods(ctx, sess, namespace, "")
+	if podsErr != nil {
+		fmt.Fprintf(sess.ErrOut, "Warning: the states are not compared with the pods, and may be outdated: %v.\n", podsErr)
+	}
+
+	flags, operators, now := sess.TargetFlags(), operatorCheck{}, time.Now()
+	for _, c := range clusters {
 		s := summarize(c)
+		if podsErr == nil {
+			s.addPods(pods[client.ObjectKeyFromObject(c)])
+		}
+		isOperatorDown := operators.isDown(ctx, sess, c.Status.Operator)
+		s.Recovery = summarizeRecovery(c, recoveryFacts{now: now, isStatusOutdated: s.isOutdated || isOperatorDown})
+
 		if namespace == "" {
 			flags.Namespace = s.Namespace
 		}
 		s.complete(flags)
-		s.requiredAction = checkNoActionRequired(c)
 		summaries = append(summaries, s)
-		return nil
-	}, client.InNamespace(namespace))
-	return summaries, err
+	}
+	return summaries, nil
 }
 
 func appendItems[T any](list []any, items []T) []any {
@@ -116,25 +133,4 @@ func printTotals(out io.Writer, all []Summary, o listOptions) {
 	if !o.onlyProblems && slices.ContainsFunc(all, Summary.hasProblem) {
 		fmt.Fprintln(out, "The most urgent clusters are at the top. Add --problems to hide the healthy ones.")
 	}
-}
-
-// joinRequiredActions returns an exit.Stalled error that names the first clusters that need the user, or nil.
-func joinRequiredActions(summaries []Summary, showNamespace bool) error {
-	var problems []string
-	for _, s := range summaries {
-		switch {
-		case s.requiredAction == nil:
-		case showNamespace:
-			problems = append(problems, s.Namespace+"/"+s.requiredAction.Error())
-		default:
-			problems = append(problems, s.requiredAction.Error())
-		}
-	}
-	if len(problems) == 0 {
-		return nil
-	}
-	if more := len(problems) - maxExplained; more > 0 {
-		problems = append(problems[:maxExplained], fmt.Sprintf("and %d more", more))
-	}
-	return exit.Errorf(exit.Stalled, "%s", strings.Join(problems, "; "))
 }

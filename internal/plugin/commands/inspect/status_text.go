@@ -146,7 +146,7 @@ func (s Summary) printMembers(out io.Writer) {
 func printClusterTable(out io.Writer, summaries []Summary, showNamespace bool) {
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	printRow := newRowPrinter(table, showNamespace)
-	printRow("NAMESPACE", "NAME", "STATE", "QUORUM", "LEADER", "VERSION", "REASON")
+	printRow("NAMESPACE", "NAME", "STATE", "QUORUM", "LEADER", "VERSION", "RECOVERY-POINT", "REASON")
 	for _, s := range summaries {
 		reasonCell := s.Reason
 		if s.Stalled {
@@ -161,7 +161,7 @@ func printClusterTable(out io.Writer, summaries []Summary, showNamespace bool) {
 		if s.AgentProblem != "" && s.AgentProblem != s.Reason {
 			reasonCell += ", " + s.AgentProblem
 		}
-		printRow(s.Namespace, s.Name, string(s.State), cmp.Or(s.Quorum, "-"), cmp.Or(s.Leader, "-"), cmp.Or(s.Version, "-"), reasonCell)
+		printRow(s.Namespace, s.Name, string(s.State), cmp.Or(s.Quorum, "-"), cmp.Or(s.Leader, "-"), cmp.Or(s.Version, "-"), s.Recovery.formatCell(), reasonCell)
 	}
 	_ = table.Flush()
 	stalled := slices.DeleteFunc(slices.Clone(summaries), func(s Summary) bool { return !s.Stalled })

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -85,6 +84,8 @@ type Summary struct {
 	BackupProgress map[string]*v1alpha1.Progress `json:"backupProgress,omitempty"`
 	// BackupProblem is the reason of the BackupHealthy condition if that is False.
 	BackupProblem string `json:"backupProblem,omitempty"`
+	// Recovery is nil until the operator has reported a recovery point.
+	Recovery *RecoverySummary `json:"recovery,omitempty"`
 	// OldNamesProblem is the message of the condition OldNamesBroken.
 	OldNamesProblem string `json:"oldNamesProblem,omitempty"`
 	// IneffectiveSetting is the message of the condition SettingIneffective.
@@ -103,12 +104,12 @@ type Summary struct {
 	restoreName string
 	// isObserved is true if the status describes the current spec.
 	isObserved, isProgressing bool
-	// isQuorumOutdated is true if too few pods are ready for a quorum, and the operator has not reported that.
-	isQuorumOutdated bool
+	// isOutdated is true if the pods contradict the status.
+	isOutdated bool
+	// hasLostQuorum is true if the operator reports that, or too few pods are ready.
+	hasLostQuorum bool
 	// quorumCondition is the condition QuorumAvailable, or empty.
 	quorumCondition metav1.Condition
-	// requiredAction is the result of checkNoActionRequired. Only a list sets it.
-	requiredAction error
 }
 
 // MemberSummary is the status of one member in a Summary.
@@ -160,9 +161,7 @@ func summarize(c *v1alpha1.EtcdCluster) Summary {
 	if !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionSecured) {
 		s.Security = causes[v1alpha1.ConditionSecured]
 	}
-	if meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionBackupHealthy) {
-		s.BackupProblem = meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionBackupHealthy).Reason
-	}
+	s.BackupProblem, s.hasLostQuorum = string(findBackupProblem(c)), etcdcluster.HasLostQuorum(c)
 	if problem := etcdcluster.AgentProblem(c); problem != "" {
 		s.AgentProblem, s.Agents = string(problem), causes[v1alpha1.ConditionMembersUpToDate]
 	}
@@ -224,10 +223,10 @@ func observeCluster(ctx context.Context, sess *session.Session, c *v1alpha1.Etcd
 		*c = *fresh
 	}
 	s := summarize(c)
-	// The pods are read after the status, so that they are the newer of the two.
-	if pods, err := sess.ListMemberPods(ctx, c); err == nil {
-		s.addPods(pods)
-	}
+	s.readPodsOf(ctx, sess, c)
+	isOperatorDown := operatorCheck{}.isDown(ctx, sess, c.Status.Operator)
+	s.Recovery = summarizeRecovery(c, recoveryFacts{now: time.Now(), live: answers, isStatusOutdated: s.isOutdated || isOperatorDown})
+
 	for _, member := range answers.Members {
 		if m := s.findMember(member.Name); m != nil {
 			m.Size, m.InUse, m.Quota, m.Lag = member.Size, member.InUse, member.Quota, member.Lag
@@ -248,32 +247,6 @@ func (s *Summary) addQueryError(c *v1alpha1.EtcdCluster, err error) {
 	s.QueryError = formatQueryError(err)
 	if s.Auth == nil && errors.Is(err, rpctypes.ErrPermissionDenied) {
 		s.Auth = summarizeUnmanagedAuth(c)
-	}
-}
-
-// addPods adds the nodes, and withdraws a status that the pods contradict. Without a running operator, the last status stays forever.
-func (s *Summary) addPods(pods []corev1.Pod) {
-	var failed []string
-	for i := range s.Members {
-		m, isPodReady := &s.Members[i], false
-		if j := slices.IndexFunc(pods, func(p corev1.Pod) bool { return p.Name == m.Name }); j >= 0 {
-			m.Node, isPodReady = pods[j].Spec.NodeName, etcdcluster.IsPodReady(&pods[j])
-		}
-		if m.Ready && !isPodReady {
-			m.Ready, failed = false, append(failed, m.Name)
-			if m.Role != string(v1alpha1.RoleLearner) {
-				s.HealthyVoters--
-			}
-		}
-	}
-	if len(failed) == 0 {
-		return
-	}
-	s.isQuorumOutdated = s.HealthyVoters <= s.Voters/2
-	s.quorumCondition = metav1.Condition{Status: metav1.ConditionUnknown, Message: fmt.Sprintf("At most %d/%d voters are healthy.", s.HealthyVoters, s.Voters)}
-	if s.Ready {
-		s.Ready, s.isObserved, s.State, s.advice[v1alpha1.ConditionReady] = false, false, fleet.Unknown, nil
-		s.Reason, s.Message = "Outdated", "The operator has not reported yet that these pods are missing or not ready: "+strings.Join(failed, ", ")+"."
 	}
 }
 

@@ -44,6 +44,9 @@ func (s Summary) listTopics() []topic {
 		fromCondition("Certificates", s.Certificates, v1alpha1.ConditionCertificatesValid),
 		fromCondition("Clients", s.ExpiringClients, v1alpha1.ConditionClientCertificateExpiring),
 	}
+	if s.Recovery != nil {
+		topics = append(topics, topic{label: "Recovery", text: s.Recovery.Message})
+	}
 	for _, store := range s.Stores { // A store that fails is the cause of backups that fail.
 		topics = append(topics, store.asTopic())
 	}
