@@ -112,7 +112,7 @@ func stableFields(o client.Object) map[string]any {
 	deleteFields(nestedMap(content, "metadata"), "annotations", "volume.kubernetes.io/selected-node")
 	switch o := o.(type) {
 	case *v1alpha1.EtcdCluster:
-		deleteFields(content, "status", "leader", "clusterID")
+		deleteFields(content, "status", "leader", "clusterID", "recoveryPoint")
 		deleteFields(nestedMap(content, "status"), "record", "intent", "joining")
 		record := nestedMap(nestedMap(content, "status"), "record")
 		if restore, ok := record["restore"].(map[string]any); ok {

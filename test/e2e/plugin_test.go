@@ -22,7 +22,7 @@ func TestPlugin(t *testing.T) {
 	keys := c.writeKeys("before", 20)
 	runPlugin := func(args ...string) string { t.Helper(); return c.runPlugin(args...) }
 
-	assertContains(t, runPlugin("status", "demo"), "is Ready", "in use", "% of ", "Alarms        none")
+	assertContains(t, runPlugin("status", "demo"), "is Ready", "in use", "% of ", "Alarms        none", "would lose all data")
 	runPlugin("etcdctl", "demo", "--", "put", "greeting", "hello")
 	assertContains(t, runPlugin("etcdctl", "demo", "--", "get", "greeting"), "greeting\nhello\n")
 	assertContains(t, runPlugin("etcdctl", "demo", "--", "endpoint", "health", "--cluster"), c.memberName(0), c.memberName(1), c.memberName(2))

@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"strings"
@@ -22,6 +23,39 @@ func TestStagingCopy(t *testing.T) {
 	t.Parallel()
 	t.Run("declared", testDeclaredCopy)
 	t.Run("twin", testIdenticalTwin)
+}
+
+// TestNightlyRefresh runs the command of docs/staging.md on two nights. The copy gets the data of each day, and keeps no old PVC.
+func TestNightlyRefresh(t *testing.T) {
+	t.Parallel()
+	production := newSite(t)
+	production.apply(production.storeManifest("production"), clusterManifest("storeName: production"))
+	production.waitForReady()
+	production.backUp("sunday")
+
+	staging := production.server.addSite()
+	staging.apply(staging.storeManifest("production", "readOnly: true"),
+		clusterManifest("bootstrap: {copy: true, restore: {storeName: production, clusterNamespace: "+production.namespace.name+"}}"))
+	staging.waitForReady()
+	page := staging.loadDocPage("docs/staging.md")
+	refresh := strings.Replace(page.findBlock("--keep-old-for"), "-n staging restore staging", "restore "+staging.name, 1)
+
+	for _, day := range []string{"monday", "tuesday"} {
+		keys := production.writeKeys(day, 5)
+		production.backUp(day)
+		staging.writeKeys("experiment", 5)
+
+		assertContains(t, page.runIn(t.TempDir(), refresh), "Effect")
+		staging.assertData(keys, "experiment")
+		eventually(t, longTimeout, "the old PVC is deleted", func(ctx context.Context) error {
+			pvcs := &corev1.PersistentVolumeClaimList{}
+			err := testEnv.List(ctx, pvcs, client.InNamespace(staging.namespace.name), client.MatchingLabels{v1alpha1.LabelCluster: staging.name})
+			if err == nil && len(pvcs.Items) != 1 {
+				err = fmt.Errorf("there are %d PVCs", len(pvcs.Items))
+			}
+			return err
+		})
+	}
 }
 
 // testDeclaredCopy starts and refreshes staging from a read-only store, without production's signing key.
