@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/yaml"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 )
 
@@ -46,4 +47,25 @@ func TestPluginListsStores(t *testing.T) {
 	if printed := c.newUserFor("status").run(0, "", "status"); !strings.Contains(printed, "etcdbackupstore/main") || strings.Contains(printed, "Warning") {
 		t.Errorf("the output is:\n%s", printed)
 	}
+}
+
+// TestPluginDrill verifies the documented permissions of drill.
+func TestPluginDrill(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1)
+	s := &v1alpha1.EtcdBackupSchedule{
+		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "nightly"},
+		Spec:       v1alpha1.EtcdBackupScheduleSpec{ClusterName: "demo", Schedule: "@daily", Drill: &v1alpha1.BackupDrill{}},
+	}
+	createObjects(t, s)
+	startFakeController(t, s, &v1alpha1.EtcdBackupScheduleList{}, func(s *v1alpha1.EtcdBackupSchedule) bool {
+		value := s.Annotations[v1alpha1.AnnotationRequest]
+		isNew := value != "" && s.Status.Request == nil
+		s.Status.Request = &v1alpha1.RequestStatus{Value: value, Phase: v1alpha1.RequestCompleted, Message: "The keys are equal.", LastUpdateTime: metav1.Now()}
+		return isNew
+	})
+
+	printed := c.newUserFor("drill").run(0, "", "drill")
+	t.Log(printed)
+	assertContains(t, printed, "The keys are equal.")
 }
