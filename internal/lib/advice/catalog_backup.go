@@ -20,8 +20,8 @@ var (
 		"That has no effect on a schedule or a backup with its own spec.storeName", patchCluster(`spec.storeName="{store}"`))
 	UseOnlyStore = define("UseOnlyStore", "To use the only suitable store of this namespace, set {fields} in the EtcdCluster. "+
 		"That has no effect on a schedule or a backup with its own spec.storeName", patchCluster(`spec.storeName="{store}"`))
-	CorrectStoreURL = define("CorrectStoreURL", "If the bucket's name is wrong, correct spec.url in your manifest, and apply it as a new EtcdBackupStore {store}, "+
-		"because that field is immutable. Deleting the former object deletes no backup",
+	CorrectStoreURL = define("CorrectStoreURL", "If the bucket's name is wrong, correct spec.url in your manifest, "+
+		"and apply it as a new EtcdBackupStore {store}, because that field is immutable. Deleting the former object deletes no backup",
 		kubectl("delete etcdbackupstore."+group+" {store}"), kubectl("apply -f {manifest}"))
 	GiveCopyOwnStore = define("GiveCopyOwnStore", "Create another EtcdBackupStore, and set {fields} in the EtcdCluster. "+
 		"That has no effect on a schedule or a backup with its own spec.storeName",

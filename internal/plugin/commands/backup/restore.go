@@ -159,16 +159,25 @@ func missingBackupFlagError(ctx context.Context, sess *session.Session, c *v1alp
 		strings.Join(names, "\n"), c.Name)
 }
 
-// resolve checks the flags, and sets source and backupSummary.
-func (o *restoreOptions) resolve(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) error {
+// checkCombination returns a usage error for flags that exclude each other.
+func (o *restoreOptions) checkCombination() error {
 	switch {
 	case o.survivor && (o.request != storejob.Request{} || o.into != ""):
 		return exit.UsageErrorf("--survivor restores from a member's data and cannot be combined with --backup or --into, nor with a moment or a store")
 	case o.keepOldFor != nil && (o.survivor || o.into != ""):
 		return exit.UsageErrorf("--keep-old-for cannot be combined with --survivor or --into, which replace no volumes")
-	case o.survivor:
+	default:
 		return nil
-	case o.request.Backup == "" && o.request.Store == "" && o.request.Moment.IsZero():
+	}
+}
+
+// resolve checks the flags, and sets source and backupSummary.
+func (o *restoreOptions) resolve(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) error {
+	if err := o.checkCombination(); err != nil || o.survivor {
+		return err
+	}
+
+	if o.request.Backup == "" && o.request.Store == "" && o.request.Moment.IsZero() {
 		inv, err := storejob.LoadInventory(ctx, sess)
 		if err != nil {
 			return err

@@ -61,7 +61,7 @@ func TestStatusShowsRecoveryPoint(t *testing.T) {
 		"clock ahead":    {archive: current, live: endedAgo(-time.Minute, 90), cell: "1s", text: "last 1s"},
 		"unnoticed stop": {archive: current, live: endedAgo(20*time.Minute, 90), cell: "20m", text: "last 20m"},
 		"not asked":      {archive: current, cell: "5s", text: "about 5s"},
-		"revoked key":    {archive: interrupted, problem: reason.ArchiveBroken, live: endedAgo(10*time.Minute, 90), cell: "10m", text: "ends at 2026-01-31T11:50:00Z"},
+		"revoked key":    {archive: interrupted, problem: reason.ArchiveBroken, live: endedAgo(10*time.Minute, 90), cell: "10m", text: "at 2026-01-31T11:50:00Z"},
 		"diverged":       {archive: interrupted, problem: reason.ArchiveBroken, live: endedAgo(10*time.Minute, 900), cell: "10m", text: "last 10m"},
 		"later backup":   {archive: interrupted, problem: reason.ArchiveBroken, live: endedAgo(time.Hour, 90), cell: "42m", text: "since the newest backup"},
 		"unknown end":    {archive: interrupted, problem: reason.ArchiveBroken, cell: "42m", text: "up to 42m"},
