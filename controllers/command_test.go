@@ -58,7 +58,7 @@ var commandValues = []any{
 	"version", "3.7.3", "replicas", 5, "size", "2Gi", "quota", "512Mi", "storageClass", "fast", "pause", "10s", "keys", "example.com/a, example.com/b",
 	"cpu", "200m", "cpuLimit", "1", "memory", "512Mi", "memoryLimit", "1Gi", "taint", "dedicated", "pullSecret", "registry",
 	"field", "nodeSelector", "path", "topologySpreadConstraints/0", "store", "other", "backup", "demo.20260101", "time", "2026-01-01T00:00:00Z",
-	"timelines", "a1,a2", "exclude", "a1, demo.20260101", "original", "main", "newNamespace", "b", "newCluster", "demo",
+	"timelines", "a1, a2", "exclude", "a1, demo.20260101", "original", "main", "newNamespace", "b", "newCluster", "demo",
 }
 
 // presupposedSpecs has what the README's spec must also have before Quorate gives an advice.

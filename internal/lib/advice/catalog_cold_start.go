@@ -14,7 +14,7 @@ var (
 	ExcludeSuccessor = define("ExcludeSuccessor", excludeSuccessor+", and set {fields}. This cluster keeps its ID and its data",
 		patchCluster(`spec.bootstrap.restore.exclude=[{exclude...}]`), deletes(writesOfSuccessor))
 	ExcludeSuccessorByAnnotation = define("ExcludeSuccessorByAnnotation", excludeSuccessor+", and exclude it. This cluster keeps its ID and its data",
-		annotateCluster("exclude={timelines}"), deletes(writesOfSuccessor))
+		annotateCluster("exclude={timelines...}"), deletes(writesOfSuccessor))
 
 	ApplyFormerSchedule = define("ApplyFormerSchedule", "Apply the EtcdBackupStore and the EtcdBackupSchedule that the cluster had",
 		see("docs/cold-start.md#restore-a-namespace-from-volume-snapshots"))

@@ -168,7 +168,7 @@ func listChoices(c *state.Cluster, finding *memberapi.Finding) []advice.Advice {
 	case finding.Kind == memberapi.FindingSuperseded && finding.Witness == memberapi.WitnessStore:
 		excluded := list.Map(append(slices.Clone(c.ExcludedTimelines), finding.Successor.Timeline), etcd.ClusterID.String)
 		if c.ExcludesByAnnotation {
-			return []advice.Advice{restore, advice.ExcludeSuccessorByAnnotation.With("timelines", strings.Join(excluded, ","))}
+			return []advice.Advice{restore, advice.ExcludeSuccessorByAnnotation.With("timelines", strings.Join(excluded, ", "))}
 		}
 		return []advice.Advice{restore, advice.ExcludeSuccessor.With("exclude", list.Join(excluded))}
 	case len(findHolders(c, finding)) > 0:
