@@ -3,6 +3,9 @@
 package e2e
 
 import (
+	"context"
+	"errors"
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -17,7 +20,15 @@ func TestRecoveryPointAndDrill(t *testing.T) {
 	s.waitForHealthy()
 	s.writeKeys("archived", 5)
 	s.waitForSegment(s.revision())
-	assertContains(t, strings.Join(strings.Fields(s.runPlugin("status", s.name)), " "), "the archive ends at", "No drill")
+
+	// The archiver tells the member only after it has stored the segment.
+	want := fmt.Sprintf("the archive ends at the current revision, %d", s.revision())
+	eventually(t, longTimeout, want, func(context.Context) error {
+		if status := s.runPlugin("status", s.name, "-o", "json"); !strings.Contains(status, want) || !strings.Contains(status, "No drill") {
+			return errors.New(status)
+		}
+		return nil
+	})
 
 	assertContains(t, s.runPlugin("drill", s.name), "those that were backed up")
 	drilled := s.runKubectl("get", "etcdbackupschedule", "rare", "-o", "jsonpath={.status.lastSuccessfulDrillTime}")

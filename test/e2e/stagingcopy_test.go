@@ -31,6 +31,7 @@ func TestNightlyRefresh(t *testing.T) {
 	production := newSite(t)
 	production.apply(production.storeManifest("production"), clusterManifest("storeName: production"))
 	production.waitForReady()
+	production.writeKeys("sunday", 5)
 	production.backUp("sunday")
 
 	staging := production.server.addSite()
@@ -45,7 +46,7 @@ func TestNightlyRefresh(t *testing.T) {
 		production.backUp(day)
 		staging.writeKeys("experiment", 5)
 
-		assertContains(t, page.runIn(t.TempDir(), refresh), "Effect")
+		assertContains(t, strings.Join(strings.Fields(page.runIn(t.TempDir(), refresh)), " "), "Effect", "The old volumes would be deleted")
 		staging.assertData(keys, "experiment")
 		eventually(t, longTimeout, "the old PVC is deleted", func(ctx context.Context) error {
 			pvcs := &corev1.PersistentVolumeClaimList{}

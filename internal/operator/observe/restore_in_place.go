@@ -96,7 +96,7 @@ func selectRestore(restores []v1alpha1.EtcdRestore, record *v1alpha1.RestoreReco
 func NewRestoreRequest(r *v1alpha1.EtcdRestore, now time.Time) *state.RestoreRequest {
 	request := &state.RestoreRequest{
 		Name: r.Name, UID: string(r.UID), ReplacesClusterID: parseClusterID(r.Spec.ReplacesClusterID),
-		HasBegun: r.Status.StartTime != nil, Expired: r.HasExpired(now),
+		HasBegun: r.Status.StartTime != nil, Expired: r.HasExpired(now), DiscardsOldVolumes: r.Spec.KeepOldFor != nil && r.Spec.KeepOldFor.Duration == 0,
 		FromSurvivor: r.Spec.Source == v1alpha1.RestoreSourceSurvivor, FromPlugin: r.Labels[v1alpha1.LabelCreatedBy] == v1alpha1.CreatedByPlugin,
 		BackupSource: state.BackupSource{OriginUnchecked: r.Spec.Backup != nil && r.Spec.Backup.BackupName == ""}, // until its store is observed
 	}

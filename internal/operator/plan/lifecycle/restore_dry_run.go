@@ -24,12 +24,17 @@ func BackupDryRun(c *state.Cluster, request *state.RestoreRequest) decision.Rest
 		}
 		return status
 	}
+
+	oldVolumes := "kept"
+	if request.DiscardsOldVolumes {
+		oldVolumes = "deleted once it is Ready"
+	}
 	status := decision.RestoreStatus{
 		Reason: reason.DryRun, PreviewedPoint: request.Reached,
 		Message: message.Newf(
 			"%s Quorate would first verify the backup %s. Then all members would stop, and the cluster would form again on new volumes, "+
-				"with spec.replicas %d. Name, Services and certificates stay. The old volumes would be kept.",
-			describeLoss(c, request), request.BackupSource.Location, c.Replicas),
+				"with spec.replicas %d. Name, Services and certificates stay. The old volumes would be %s.",
+			describeLoss(c, request), request.BackupSource.Location, c.Replicas, oldVolumes),
 	}
 	if request.BackupSource.OriginUnchecked {
 		status.Message = status.Message.Note("The store requires no signature, so anyone who can write to it may have made this backup")

@@ -20,6 +20,8 @@ type RestoreRequest struct {
 	// FromPlugin is true if `kubectl quorate restore` created the EtcdRestore. That command deletes it, and with it its
 	// Job, if it cannot begin.
 	FromPlugin bool
+	// DiscardsOldVolumes is true if spec.keepOldFor is zero.
+	DiscardsOldVolumes bool
 	// LostMembers is spec.lostMembers: the members that the user declares lost for a recovery from a survivor.
 	LostMembers []etcd.MemberID
 	// SupersededBy names a later EtcdRestore from a backup, or is empty. That restore replaces a recovery for which no
