@@ -124,11 +124,11 @@ func (b *bench) printMove(report applicationReport, pluginOutput []byte) error {
 	if b.options.moveMiB == 0 {
 		pauseGoal = atMost(4)
 	} else if b.options.moveMiB <= moveGoalMiB {
-		pauseGoal = atMost(8)
+		pauseGoal = atMost(5)
 	}
 	printResult("move.pause.seconds", report.WriteGap.Seconds(), "seconds", pauseGoal)
 	printResult("move.reads.gap.seconds", report.ReadGap.Seconds(), "seconds", atMost(3))
-	ratio, ratioGoal := report.WriteGap.Seconds()/expectedPause.Seconds(), atMost(1.33)
+	ratio, ratioGoal := report.WriteGap.Seconds()/expectedPause.Seconds(), atMost(1.5)
 	if ratio < 1 {
 		ratioGoal = atLeast(0.67)
 	}

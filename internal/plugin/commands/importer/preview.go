@@ -21,9 +21,9 @@ type narrator struct{ *move }
 // The parts of the pause that the rehearsal does not measure. `make bench BENCH_ONLY=move` compares the estimate with the result.
 const (
 	// startTime and startBytesPerSecond cover the time from the end of the copy until the members serve.
-	startTime           = 3 * time.Second
+	startTime           = 1500 * time.Millisecond
 	startBytesPerSecond = 200 << 20
-	// switchTime is the time to stop the source, and to open the target.
+	// switchTime is the time to stop the source, and to open the target. A kubelet gives a container at least two seconds.
 	switchTime = 3 * time.Second
 )
 
