@@ -48,7 +48,7 @@ var (
 // nameableAdvice is all that a result may name.
 var nameableAdvice = []advice.Advice{
 	advice.SetS3Credentials, advice.SetStoreEndpoint, advice.SetStoreRegion, advice.SetStoreEncryption, advice.CorrectStoreSetting,
-	advice.GrantStoreAccess, advice.AllowStoreDeletion, advice.CheckStoreServer, advice.CheckStoreNetwork, advice.AuditStore,
+	advice.GrantStoreAccess, advice.AllowStoreDeletion, advice.CheckStoreServer, advice.CheckStoreNetwork, advice.TrustStoreCA, advice.AuditStore,
 	advice.AddAgeIdentity, advice.TrustRotatedKey, advice.AllowUnprotected, advice.UseKeylessStore, advice.UsePlainSnapshot,
 	advice.ListBackups, advice.ChooseArchivedMoment, advice.BackUpTimeline, advice.CorrectExclude, advice.ExcludeFromRestore,
 	advice.SelectOwnInstead, advice.UseMovedCluster, advice.SelectMovedCluster,
