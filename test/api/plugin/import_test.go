@@ -72,7 +72,7 @@ func TestPluginImport(t *testing.T) {
 	assertContains(t, user.run(0, "", append(args, "--prepare")...), "is prepared")
 	createObjects(t, &corev1.Service{ObjectMeta: named("fresh-client"), Spec: corev1.ServiceSpec{Ports: spec.Ports}})
 	admin := c.newAdmin()
-	assertContains(t, admin.run(1, "", append(args, "--yes", "--timeout=2s")...), "EndpointSlice old-moved", "Pods of old still exist", "To continue")
+	assertContains(t, admin.run(3, "", append(args, "--yes", "--timeout=2s")...), "EndpointSlice old-moved", "Pods of old still exist", "To continue")
 	startFakeController(t, &appsv1.StatefulSet{ObjectMeta: named("old")}, &appsv1.StatefulSetList{}, func(set *appsv1.StatefulSet) bool {
 		_ = server.Delete(t.Context(), &corev1.Pod{ObjectMeta: named("old-0")}, client.GracePeriodSeconds(0))
 		set.Status.ObservedGeneration = set.Generation
@@ -86,6 +86,7 @@ func TestPluginImport(t *testing.T) {
 	if !exists("old-clients", service) || !exists("old", headless) || service.Spec.Selector["app"] != "" || len(headless.Spec.Selector) > 0 {
 		t.Errorf("the Services select %v and %v", service.Spec.Selector, headless.Spec.Selector)
 	}
+	assertContains(t, moved.Annotations[v1alpha1.AnnotationMovedFrom], `"endpoints":true`)
 	assertContains(t, user.run(3, "", append(args, "--undo", "--yes")...), "cannot be undone")
 	if err := write(); !errors.Is(err, rpctypes.ErrCorrupt) {
 		t.Errorf("after the move, a write to the source returns %v", err)
@@ -96,7 +97,10 @@ func TestPluginImport(t *testing.T) {
 	for _, document := range documents {
 		o := &unstructured.Unstructured{}
 		err := yaml.Unmarshal([]byte(document), o)
-		if err = errors.Join(err, server.Delete(t.Context(), o.DeepCopy()), server.Create(t.Context(), o)); err != nil || len(documents) != 3 {
+		if o.GetKind() != "Endpoints" { // The API server has deleted them with their Service.
+			err = errors.Join(err, server.Delete(t.Context(), o.DeepCopy()))
+		}
+		if err = errors.Join(err, server.Create(t.Context(), o)); err != nil || len(documents) != 4 {
 			t.Errorf("one of %d documents cannot replace its object: %v\n%s", len(documents), err, document)
 		}
 	}
