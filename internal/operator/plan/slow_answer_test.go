@@ -40,6 +40,7 @@ func requireConsistentStatus(t *testing.T, desired state.Desired, o state.Observ
 var alreadyChecked sync.Map
 
 // isFirst reports whether a key is new. The stories repeat most decisions, and checking each again would triple their time.
+// A check whose result depends on more than its key must add the story's name, so that the order of the stories does not matter.
 func isFirst(key any) bool {
 	_, found := alreadyChecked.LoadOrStore(key, true)
 	return !found
@@ -78,10 +79,7 @@ func requireNoDiagnosisFromSlowAnswer(t *testing.T, desired state.Desired, o sta
 				t.Errorf("after one slow answer, %v", err)
 			}
 			for _, a := range adviceOf(desired, slow) {
-				if a.Name == advice.StartNewTimeline.Name && o.Record.Rewind != nil { // A recorded rewind is noted whenever a rule waits.
-					continue
-				}
-				if a.Name == advice.AcceptVolumes.Name && o.RecordedFinding().HasServed() { // So is a late finding.
+				if followsFromEarlierFact(a, o) {
 					continue
 				}
 				if (a.IsLastResort || lastResortPattern.MatchString(a.String())) && !slices.ContainsFunc(before, func(b advice.Advice) bool { return b.Name == a.Name }) {
@@ -90,6 +88,31 @@ func requireNoDiagnosisFromSlowAnswer(t *testing.T, desired state.Desired, o sta
 			}
 		}
 	}
+}
+
+// followsFromEarlierFact reports whether an advice is for something that was known before the slow answer. It shows whenever no rule acts.
+func followsFromEarlierFact(a advice.Advice, o state.Observation) bool {
+	switch a.Name {
+	case advice.StartNewTimeline.Name:
+		return o.Record.Rewind != nil
+	case advice.AcceptVolumes.Name:
+		return o.RecordedFinding().HasServed()
+	case advice.DiscardReplacedCA.Name:
+		return o.Certificates.MismatchInUse
+	case advice.DeleteUnusedPVCs.Name:
+		return hasCopiedPVC(o)
+	default:
+		return false
+	}
+}
+
+// hasCopiedPVC reports whether two PVCs have the annotations of the same member.
+func hasCopiedPVC(o state.Observation) bool {
+	return slices.ContainsFunc(o.Members, func(m state.Member) bool {
+		return m.PVC != nil && m.PVC.MemberID != 0 && slices.ContainsFunc(o.Members, func(other state.Member) bool {
+			return other.Name != m.Name && other.PVC != nil && other.PVC.MemberID == m.PVC.MemberID
+		})
+	})
 }
 
 // adviceOf returns the advice of the cluster, of its EtcdRestore, and of the same EtcdRestore as a dry run.

@@ -147,7 +147,7 @@ func (s *story) decide() decision.Decision {
 	}
 	d := decideAndCheckPurity(s.t, s.Desired(), o)
 	requireConsistentStatus(s.t, s.Desired(), o, d)
-	if isFirst([...]any{d.Message.String(), len(o.Members), o.RestoreRequest != nil, o.Record.Restore.InProgress()}) {
+	if isFirst([...]any{s.t.Name(), d.Message.String(), len(o.Members), o.RestoreRequest != nil, o.Record.Restore.InProgress()}) {
 		requireNoDiagnosisFromSlowAnswer(s.t, s.Desired(), o)
 	}
 	return d
