@@ -40,6 +40,19 @@ func (s *scheduleFixture) wantArchives(schedule *v1alpha1.EtcdBackupSchedule, wa
 	}
 }
 
+// createExclusiveStore returns the name of a new store whose PVC only one pod can mount.
+func (s *scheduleFixture) createExclusiveStore() string {
+	s.t.Helper()
+	create(s.t, &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "exclusive"},
+		Spec: corev1.PersistentVolumeClaimSpec{
+			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOncePod},
+			Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: quantity.MustParse("1Gi")}},
+		},
+	})
+	return s.createStore("exclusive", "volume://exclusive").Name
+}
+
 // TestArchiveByDefault verifies that a new schedule archives as with `archive: {}`, until a value turns that off.
 func TestArchiveByDefault(t *testing.T) {
 	t.Parallel()
@@ -81,14 +94,7 @@ func TestExistingScheduleDoesNotArchive(t *testing.T) {
 func TestDefaultArchiveExceptions(t *testing.T) {
 	t.Parallel()
 	s := newDefaultArchiveFixture(t)
-	create(t, &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "exclusive"},
-		Spec: corev1.PersistentVolumeClaimSpec{
-			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOncePod},
-			Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: quantity.MustParse("1Gi")}},
-		},
-	})
-	exclusive, other := s.createStore("exclusive", "volume://exclusive").Name, s.createStore("other", "s3://other").Name
+	exclusive, other := s.createExclusiveStore(), s.createStore("other", "s3://other").Name
 
 	for situation, change := range map[string]func(*v1alpha1.EtcdCluster){
 		"no bootstrap":           func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap = nil },

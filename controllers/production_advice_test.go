@@ -83,3 +83,17 @@ func TestAdviceNamesOnlyStore(t *testing.T) {
 	runCommand(t, use.Command())
 	use.Cured(s.scheduleReason(v1alpha1.ConditionScheduled))
 }
+
+// TestArchiveAdviceNamesOtherStore verifies that the command for an archive on a ReadWriteOncePod volume needs no editing.
+func TestArchiveAdviceNamesOtherStore(t *testing.T) {
+	t.Parallel()
+	s := newDefaultArchiveFixture(t)
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.StoreName, s.Spec.Archive = "", &v1alpha1.Archive{} })
+	exclusive := s.createExclusiveStore()
+	s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.StoreName = exclusive })
+
+	use := cure.Follow(t, advice.UseOnlyStore).Reached(s.scheduleMessage(v1alpha1.ConditionArchiving))
+	runCommand(t, use.Command())
+	s.startArchive()
+	use.Cured(s.scheduleReason(v1alpha1.ConditionArchiving))
+}

@@ -26,7 +26,7 @@ func newStoreProblem(why reason.Reason, cause string, a ...advice.Advice) *state
 // GetStore returns the named EtcdBackupStore, or else a problem. ifMisspelled is further advice for a store that does not exist.
 func (o *Observer) GetStore(ctx context.Context, namespace, name string, ifMisspelled ...advice.Advice) (*v1alpha1.EtcdBackupStore, *state.Problem, error) {
 	if name == "" {
-		return nil, newStoreProblem(reason.StoreNotFound, "No EtcdBackupStore is named", o.adviseOnOtherStore(ctx, namespace, "")), nil
+		return nil, newStoreProblem(reason.StoreNotFound, "No EtcdBackupStore is named", o.AdviseOnOtherStore(ctx, namespace, "")), nil
 	}
 	store := &v1alpha1.EtcdBackupStore{}
 	if found, err := GetIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackupStore, namespace, name, store); !found || store.Spec.URL == "" { // A stub has no spec.
@@ -79,7 +79,7 @@ func (o *Observer) GetStoreOfBackup(ctx context.Context, b *v1alpha1.EtcdBackup,
 func (o *Observer) CheckWritable(ctx context.Context, store *v1alpha1.EtcdBackupStore, c *v1alpha1.EtcdCluster) (*state.Problem, error) {
 	if store.Spec.ReadOnly {
 		return newStoreProblem(reason.StoreReadOnly, fmt.Sprintf("EtcdBackupStore %q has spec.readOnly", store.Name),
-			advice.AllowStoreWrites.With("store", store.Name), o.adviseOnOtherStore(ctx, store.Namespace, "").If(c != nil)), nil
+			advice.AllowStoreWrites.With("store", store.Name), o.AdviseOnOtherStore(ctx, store.Namespace, "").If(c != nil)), nil
 	}
 	if storeref.OfBootstrap(c) == "" || !c.Spec.Bootstrap.Copy {
 		return nil, nil
@@ -152,10 +152,10 @@ func (o *Observer) CheckStoreVolume(ctx context.Context, namespace string, store
 		return newStoreProblem(reason.StoreVolumeMissing, fmt.Sprintf("There is no PVC %q in this namespace", name), advice.CreateStorePVC.With("pvc", name)), nil
 	case pvc.DeletionTimestamp != nil:
 		return newStoreProblem(reason.StoreVolumeMissing, fmt.Sprintf("PVC %q is being deleted", name),
-			advice.RetainStoreVolume.With("volume", pvc.Spec.VolumeName).If(pvc.Spec.VolumeName != ""), o.adviseOnOtherStore(ctx, namespace, name)), nil
+			advice.RetainStoreVolume.With("volume", pvc.Spec.VolumeName).If(pvc.Spec.VolumeName != ""), o.AdviseOnOtherStore(ctx, namespace, name)), nil
 	case pvc.Labels[resource.ManagedByLabel] == resource.ManagedByValue && pvc.Labels[v1alpha1.LabelCluster] != "":
 		return newStoreProblem(reason.MembersVolume, fmt.Sprintf("%s is on a volume of EtcdCluster %q, and would be lost together with it. Backups need another PVC",
-			store.URL, pvc.Labels[v1alpha1.LabelCluster]), o.adviseOnOtherStore(ctx, namespace, name)), nil
+			store.URL, pvc.Labels[v1alpha1.LabelCluster]), o.AdviseOnOtherStore(ctx, namespace, name)), nil
 	}
 	return nil, nil
 }

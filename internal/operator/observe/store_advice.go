@@ -30,8 +30,8 @@ func (o *Observer) findOnlyStore(ctx context.Context, namespace, brokenPVC strin
 	return suitable[0]
 }
 
-// adviseOnOtherStore returns how to give a cluster a store that works. brokenPVC may be empty.
-func (o *Observer) adviseOnOtherStore(ctx context.Context, namespace, brokenPVC string) advice.Advice {
+// AdviseOnOtherStore returns how to give a cluster a store that works. brokenPVC may be empty.
+func (o *Observer) AdviseOnOtherStore(ctx context.Context, namespace, brokenPVC string) advice.Advice {
 	if name := o.findOnlyStore(ctx, namespace, brokenPVC); name != "" {
 		return advice.UseOnlyStore.With("store", name)
 	}

@@ -100,7 +100,7 @@ func (o Observation) findBlocker() *Condition {
 		cause = problem.Message
 	case o.ExclusivePVC != "":
 		cause = message.Newf("PVC %q is ReadWriteOncePod, so the archiver would lock out backups and restores. It needs a store with ReadWriteOnce",
-			o.ExclusivePVC).Advise(advice.NameStore)
+			o.ExclusivePVC).Advise(o.UseOtherStore)
 	default:
 		return nil
 	}

@@ -22,7 +22,9 @@ type Observation struct {
 	// Hibernating is true from the request for a hibernation until the last member has stopped.
 	Hibernating bool
 	// ExclusivePVC names the PVC of the store if only one pod can mount it.
-	ExclusivePVC   string
+	ExclusivePVC string
+	// UseOtherStore is the advice against ExclusivePVC.
+	UseOtherStore  advice.Advice
 	HasCertificate bool
 	// StartedEmpty is true if the cluster is no fork, and has no backup in this store, not even an unfinished one.
 	StartedEmpty bool

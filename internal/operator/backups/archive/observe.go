@@ -58,6 +58,9 @@ func Observe(ctx context.Context, o *observe.Observer, sc *scope.Scope, in resou
 	if obs.ExclusivePVC, err = findExclusivePVC(ctx, o, sc.Store); err != nil {
 		return nil, err
 	}
+	if obs.ExclusivePVC != "" {
+		obs.UseOtherStore = o.AdviseOnOtherStore(ctx, s.Namespace, obs.ExclusivePVC)
+	}
 	in.Defaults, in.Store = resource.JobDefaults(c), sc.Store.Spec
 	return p, p.observeArchiver(ctx, o, in)
 }

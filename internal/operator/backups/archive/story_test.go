@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/retention"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/schedule"
 	"github.com/quorate/quorate/internal/operator/backups/summary"
@@ -65,6 +66,7 @@ func newStory(t *testing.T) *story {
 	now := time.Date(2026, 11, 28, 10, 0, 10, 0, time.UTC)
 	return &story{t: t, now: now, Observation: Observation{
 		Enabled: true, HasTimeline: true, HasCertificate: true, AgentsAnswer: true, Scope: "a", EtcdVersion: "3.6", Job: Job{Name: "nightly-archive"},
+		UseOtherStore: advice.NameStore,
 		Schedule: summary.Schedule{
 			Cluster: summary.Cluster{Name: "demo", Found: true, Formed: true}, Created: now, Timing: timetable.Spec{Schedule: "nightly", Slots: slots},
 		},
