@@ -40,6 +40,7 @@ func TestPrintedCommandsCure(t *testing.T) {
 		"quorum":        {"volumes": (*incident).lostVolumes},
 		"image":         {"version": (*incident).missingImage},
 		"credentials":   {"s3": (*incident).wrongCredentials},
+		"keys":          {"recreated": (*incident).recreatedKeys},
 		"moved":         {"copy": (*incident).declareCopy, "store": (*incident).movedStore, "endpoint": (*incident).movedEndpoint},
 		"diverged":      {"archived": (*incident).restoreEachHistory, "present": (*incident).keepPresentHistory, "gone": (*incident).bootstrapEachHistory},
 		"restore":       {"class": (*incident).restoreWithoutClass, "backup": (*incident).restoreWithoutBackup},

@@ -59,6 +59,26 @@ func (i *incident) failFirstBackup(key, value string) map[string][]byte {
 	return valid.Data
 }
 
+// recreatedKeys finds the saved copy of the backups' keys only after new keys have been used.
+func (i *incident) recreatedKeys() {
+	kept := i.startWithStore()
+	i.apply(scheduleManifest())
+	first := i.waitForBackupAfter("rare", "").waitForComplete()
+	i.runPlugin("backup-keys", "backup-keys", "--export", "--to", filepath.Join(i.dir, "backup-keys.yaml"))
+
+	i.runKubectl("delete", "secret", "backup-keys")
+	i.runPlugin("backup-keys", "backup-keys")
+	second := i.waitForBackupAfter("rare", first.Name).waitForComplete()
+	merge := cure.Follow(i.t, advice.AddFormerIdentities).Reached(i.waitForBackupAdvice(advice.AddFormerIdentities))
+	i.run(fmt.Sprintf("cd %q && %s", i.dir, merge.Command()))
+
+	i.waitForField("", "etcdbackupschedule/rare", "{.status.unreadableBackups}")
+	merge.Cured(i.waitForBackupCure())
+	i.assertDownload(second)
+	i.runPlugin("restore", i.name, "--backup", first.Name, "--yes")
+	i.waitForCure(kept)
+}
+
 func (i *incident) wrongCredentials() {
 	i.startWithStore()
 	valid := i.failFirstBackup(secretAccessKey, "wrong")

@@ -84,6 +84,11 @@ func ParsePublicKeys(text []byte) (keys []ed25519.PublicKey, _ error) {
 
 // EncodePublicKey returns the public half of a key in the format of ParsePublicKeys.
 func EncodePublicKey(key ed25519.PrivateKey) []byte {
-	der, _ := x509.MarshalPKIXPublicKey(key.Public()) // It fails only for an unsupported type of key.
+	return FormatPublicKey(key.Public().(ed25519.PublicKey))
+}
+
+// FormatPublicKey is the inverse of ParsePublicKeys for one key.
+func FormatPublicKey(key ed25519.PublicKey) []byte {
+	der, _ := x509.MarshalPKIXPublicKey(key) // It fails only for an unsupported type of key.
 	return pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: der})
 }

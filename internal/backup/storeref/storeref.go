@@ -53,6 +53,14 @@ func URL(store *v1alpha1.EtcdBackupStore) string {
 	return strings.TrimSuffix(store.Spec.URL, "/")
 }
 
+// EncryptionSecret returns the name of the Secret with the keys that decrypt the backups of a store, or "". store may be nil.
+func EncryptionSecret(store *v1alpha1.EtcdBackupStore) string {
+	if store == nil || store.Spec.Encryption == nil {
+		return ""
+	}
+	return store.Spec.Encryption.SecretName
+}
+
 // Holding returns the store with the data of a backup that has started, or nil. The URL decides, because a store may have
 // been recreated for another bucket. Of several, it prefers the one with the recorded name, and then the first by name.
 func Holding(b *v1alpha1.EtcdBackup, stores []v1alpha1.EtcdBackupStore) (found *v1alpha1.EtcdBackupStore) {

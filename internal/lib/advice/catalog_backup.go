@@ -50,7 +50,8 @@ var (
 		kubectl(`patch secret {secret} --type json -p '[{"op":"move","from":"/data/{key}","path":"/data/{newName}"}]'`))
 	RemoveStoreSecretKey = define("RemoveStoreSecretKey", "If nothing needs the key {key} of Secret {secret}, remove it",
 		kubectl(`patch secret {secret} --type json -p '[{"op":"remove","path":"/data/{key}"}]'`))
-	AddFormerIdentities   = define("AddFormerIdentities", "Add the former private keys to the key identities of the store's Secret")
+	AddFormerIdentities = define("AddFormerIdentities", "Add the former keys to Secret {secret}, from the copy that you saved of them",
+		plugin("backup-keys {secret} --merge {secret}.yaml"))
 	CorrectExternalSecret = define("CorrectExternalSecret", "If this backup is intended, add what is missing to Secret {secret}. "+
 		"Otherwise correct spec.external.endpoints or spec.storeName, in the schedule or a new EtcdBackup")
 

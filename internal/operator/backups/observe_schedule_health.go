@@ -23,7 +23,7 @@ func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, 
 		Name: s.Name, EffectiveSince: s.CreationTimestamp.Time, Store: storeref.URL(store), ChecksRecovery: resource.ChecksRecovery(s, c),
 	}
 	if store != nil {
-		source.StoreName = store.Name
+		source.StoreName, source.EncryptionSecret = store.Name, storeref.EncryptionSecret(store)
 	}
 
 	if t := s.Status.Record.ObservedSchedule; t != nil && t.Since != nil && t.Since.After(source.EffectiveSince) {

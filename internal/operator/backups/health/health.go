@@ -105,6 +105,8 @@ type Source struct {
 	CheckedAt    time.Time
 	// UnreadableCount is the number of backups for which that check found no identity.
 	UnreadableCount int
+	// EncryptionSecret names the Secret with the store's identities, or is empty.
+	EncryptionSecret string
 }
 
 // isProvenBy reports whether b shows that the schedule works: it is verified, and is its own or a manual one in its store.
@@ -184,7 +186,7 @@ func Of(backups []summary.Backup, sources []Source, cluster summary.Cluster, now
 // withWarnings adds the problems of schedules that do not affect the newest backup.
 func (h Health) withWarnings(sources []Source) Health {
 	if i := slices.IndexFunc(sources, func(s Source) bool { return s.UnreadableCount > 0 }); i >= 0 {
-		h.Message = h.Message.Join(DescribeUnreadable(sources[i].UnreadableCount).AsNote())
+		h.Message = h.Message.Join(DescribeUnreadable(sources[i].UnreadableCount, sources[i].EncryptionSecret).AsNote())
 	}
 	if i := slices.IndexFunc(sources, func(s Source) bool { return !s.RetentionWarning.IsEmpty() }); i >= 0 {
 		warning := message.Newf("The retention of EtcdBackupSchedule %q needs attention", sources[i].Name).Join(sources[i].RetentionWarning)
@@ -330,6 +332,6 @@ func describeLastVerified(b summary.Backup) string {
 }
 
 // DescribeUnreadable returns the warning about backups whose private key is not in the store's Secret.
-func DescribeUnreadable(count int) message.Message {
-	return message.Newf("The store's Secret lacks the private key of %d of the backups", count).Advise(advice.AddFormerIdentities)
+func DescribeUnreadable(count int, secret string) message.Message {
+	return message.Newf("The store's Secret lacks the private key of %d of the backups", count).Advise(advice.AddFormerIdentities.With("secret", secret))
 }

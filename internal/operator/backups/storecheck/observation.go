@@ -49,6 +49,8 @@ type Job struct {
 	Missing, Present []string
 	// UnreadableCount is the number of the cluster's backups for which the store has no identity.
 	UnreadableCount int
+	// EncryptionSecret names the Secret with the store's identities, or is empty.
+	EncryptionSecret string
 	// UnknownFormatCount is the number of backups and expired segments that a later release of Quorate has written.
 	UnknownFormatCount int
 	// RemovedCount is the number of leftover objects and uploads that the Job removed.
@@ -80,7 +82,7 @@ func (c Job) Summary() (reason.Reason, message.Message) {
 		m = message.New("Leftovers of failed attempts may remain: "+message.Clause(c.CleanupRefusal), advice.GrantStoreAccess)
 	}
 	if c.UnreadableCount > 0 {
-		m = m.Join(health.DescribeUnreadable(c.UnreadableCount))
+		m = m.Join(health.DescribeUnreadable(c.UnreadableCount, c.EncryptionSecret))
 	}
 	if c.UnknownFormatCount > 0 {
 		m = m.Join(message.Newf("This release cannot restore or delete %d of the backups and segments, because their format is newer", c.UnknownFormatCount)).

@@ -125,6 +125,7 @@ func (p *Part) readResult(found *Findings, r backupformat.CheckResult) {
 	}
 
 	found.RemovedCount, found.UnreadableCount = r.Cleaned, r.Unreadable
+	found.EncryptionSecret = storeref.EncryptionSecret(p.Scope.Store)
 	found.UnknownFormatCount = r.UnknownFormat + r.UnknownSegments
 	for i, name := range resource.ExpectedBackups(p.job) {
 		switch b := p.Scope.Backups[name]; {

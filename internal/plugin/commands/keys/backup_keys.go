@@ -25,22 +25,26 @@ import (
 // NewCommand returns the command `kubectl quorate backup-keys`.
 func NewCommand(sess *session.Session) *cobra.Command {
 	var rotate, export bool
-	var file string
+	var file, savedCopy string
 	cmd := &cobra.Command{
 		Use:   "backup-keys SECRET",
 		Short: "Create or rotate the keys that encrypt and sign backups",
 		Long: `Create a Secret with an encryption key and a signing key for an EtcdBackupStore. An existing Secret is never
 overwritten. Keep a copy outside Kubernetes: without it, no backup can be restored after a disaster.
 
-With --rotate, new backups get new keys. Older backups stay readable and trusted.`,
+With --rotate, new backups get new keys. Older backups stay readable and trusted.
+
+With --merge, the backups of the keys in a saved copy become readable and trusted again. New backups keep their keys.`,
 		Example: `  kubectl quorate backup-keys backup-keys
   kubectl quorate backup-keys backup-keys --export --to backup-keys.yaml
-  kubectl quorate backup-keys backup-keys --rotate`,
+  kubectl quorate backup-keys backup-keys --rotate
+  kubectl quorate backup-keys backup-keys --merge backup-keys.yaml`,
 		Args:              session.MaxArgs(1),
 		ValidArgsFunction: sess.CompleteWith(func(ctx context.Context, _ []string) ([]string, error) { return listSecretNames(ctx, sess) }),
 		RunE: sess.RunE(func(ctx context.Context, args []string) error {
-			if len(args) == 0 || rotate && export {
-				return exit.UsageErrorf("specify the name of the Secret, and at most one of --rotate and --export")
+			merge := savedCopy != ""
+			if len(args) == 0 || rotate && export || merge && (rotate || export) {
+				return exit.UsageErrorf("specify the name of the Secret, and at most one of --rotate, --export and --merge")
 			}
 			if file != "" && !export {
 				return exit.UsageErrorf("--to requires --export")
@@ -52,6 +56,8 @@ With --rotate, new backups get new keys. Older backups stay readable and trusted
 				return rotateSecret(ctx, sess, name)
 			case export:
 				return exportSecret(ctx, sess, name, file)
+			case merge:
+				return mergeIntoSecret(ctx, sess, name, savedCopy)
 			default:
 				return createSecret(ctx, sess, name)
 			}
@@ -59,6 +65,7 @@ With --rotate, new backups get new keys. Older backups stay readable and trusted
 	}
 	cmd.Flags().BoolVar(&rotate, "rotate", false, "add new keys to an existing Secret, and keep the former ones for older backups")
 	cmd.Flags().BoolVar(&export, "export", false, "print the existing Secret, with its private keys, as a manifest for kubectl apply")
+	cmd.Flags().StringVar(&savedCopy, "merge", "", "add the keys in a `file` that --export has written to an existing Secret, for older backups")
 	cmd.Flags().StringVar(&file, "to", "", "with --export: new `file` to write, which only you can read")
 	return cmd
 }
