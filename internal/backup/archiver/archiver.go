@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/job"
 	"github.com/quorate/quorate/internal/backup/stream"
@@ -36,7 +37,7 @@ type Options struct {
 	ID string
 	// Interval is the longest time for which a write waits for its segment.
 	Interval time.Duration
-	// InspectInterval is the time between two checks of the base and of other timelines. 0 means memberapi.ArchiveInspectInterval.
+	// InspectInterval is the time between two checks of the base, the segments and other timelines. 0 means memberapi.ArchiveInspectInterval.
 	InspectInterval time.Duration
 	// Members lists at least one host.
 	Members []string
@@ -87,6 +88,8 @@ type archiver struct {
 	status              memberapi.ArchiveStatus
 	// lost is the last segment that has disappeared, or zero.
 	lost backupformat.SegmentName
+	// uncounted has the segments that were stored since the inspector has last listed them.
+	uncounted archive.Index
 }
 
 // Run archives until ctx is done, and then stores the latest writes. It retries every failure except ArchiveRefused by all

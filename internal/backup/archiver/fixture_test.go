@@ -99,7 +99,7 @@ func newFixture(t *testing.T, size int) *fixture {
 type faultyStore struct {
 	*store.Store
 	fault *atomic.Value
-	// reads counts the segments that were listed.
+	// reads counts the segments of otherTimeline that were listed.
 	reads *atomic.Int64
 }
 
@@ -110,7 +110,7 @@ func (s faultyStore) List(ctx context.Context, prefix string, yield func(store.O
 		return backupformat.AccessDenied.Errorf("no permission")
 	}
 	return s.Store.List(ctx, prefix, func(o store.Object) bool {
-		if strings.HasPrefix(o.Key, backupformat.ArchiveRoot) {
+		if name, ok := backupformat.ParseSegmentKey(o.Key); ok && name.Timeline == otherTimeline {
 			s.reads.Add(1)
 		}
 		return yield(o)

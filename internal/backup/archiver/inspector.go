@@ -19,8 +19,8 @@ import (
 // otherTimelineMemory is how long a write of another timeline is reported. It covers the pauses of an idle cluster.
 const otherTimelineMemory = 2 * idleInterval
 
-// inspector checks that the archive has a base, and that no other timeline writes under the cluster's name. It reads each manifest
-// once, and lists the segments of another timeline once.
+// inspector checks that the archive has a base and the segments after it, and that no other timeline writes under the cluster's name.
+// It reads each manifest once, and lists the segments of another timeline once.
 type inspector struct {
 	session
 	// startedAt is later than every write of a timeline that this one has replaced.
@@ -30,7 +30,8 @@ type inspector struct {
 	// newestBase is the time of the newest backup so far. Retention may have deleted the segments that continue an older one.
 	newestBase time.Time
 	// ends has the highest revision and time of each other timeline, by its directory.
-	ends map[string]backupformat.SegmentName
+	ends   map[string]backupformat.SegmentName
+	census census
 }
 
 func (i *inspector) run(ctx context.Context) {
@@ -74,6 +75,11 @@ func (i *inspector) inspect(ctx context.Context, keys Keys) error {
 		}
 		if hasBase = err == nil; hasBase {
 			i.newestBase = base.CreatedAt
+		}
+	}
+	if hasBase {
+		if err := i.countSegments(ctx, base); err != nil {
+			return err
 		}
 	}
 	i.withLock(func() {

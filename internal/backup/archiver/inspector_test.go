@@ -9,6 +9,8 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
+const otherTimeline = etcd.ClusterID(0xb2)
+
 func newInspectedFixture(t *testing.T) *fixture {
 	f := newFixture(t, 1)
 	f.options.InspectInterval = 100 * time.Millisecond
@@ -53,6 +55,35 @@ func TestBaseLost(t *testing.T) {
 	}
 }
 
+// TestSegmentLostInTheMiddle deletes a segment that the writer no longer checks, because it has a successor.
+func TestSegmentLostInTheMiddle(t *testing.T) {
+	for name, selectSegment := range map[string]func(*fixture) backupformat.SegmentName{
+		"writes": func(f *fixture) backupformat.SegmentName {
+			f.awaitStored(f.put(10))
+			index := f.segments()
+			return index[len(index)-1]
+		},
+		"no revision": func(f *fixture) backupformat.SegmentName { return f.deleteUser("leaver") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newInspectedFixture(t)
+			_, err := f.Etcd.UserAdd(t.Context(), "leaver", "secret")
+			must(t, err)
+			f.startWithBase()
+			f.awaitStored(f.put(10))
+			lost := selectSegment(f)
+			f.awaitStored(f.put(10))
+			f.awaitBase(true)
+
+			must(t, f.store.Delete(t.Context(), lost.Key()))
+			f.awaitBase(false)
+			f.saveBase()
+			f.awaitBase(true)
+			f.requireRestores(backupformat.Selection{}, 0)
+		})
+	}
+}
+
 func TestInspectionFails(t *testing.T) {
 	f := newInspectedFixture(t)
 	f.startWithBase()
@@ -66,10 +97,10 @@ func TestInspectionFails(t *testing.T) {
 
 // TestOtherTimeline has a replaced timeline with a long archive. Then that timeline turns out to be running.
 func TestOtherTimeline(t *testing.T) {
-	const other, segments = etcd.ClusterID(0xb2), 200
+	const segments = 200
 	f := newInspectedFixture(t)
 	putSegment := func(after, last int64, at time.Time) {
-		name := backupformat.SegmentName{Namespace: "prod", Cluster: "demo", Timeline: other, After: after, Last: last, Time: at, ScheduleUID: "u2"}
+		name := backupformat.SegmentName{Namespace: "prod", Cluster: "demo", Timeline: otherTimeline, After: after, Last: last, Time: at, ScheduleUID: "u2"}
 		must(t, f.store.PutBytes(t.Context(), name.Key(), true, []byte("never read")))
 	}
 	for revision := range int64(segments) {
@@ -85,7 +116,7 @@ func TestOtherTimeline(t *testing.T) {
 		t.Fatalf("a timeline that has ended is reported: %+v", s)
 	}
 	putSegment(segments+1, segments+1, time.Now().Add(2*maxSkew))
-	f.awaitStatus("the other timeline", func(s memberapi.ArchiveStatus) bool { return s.OtherTimeline == other })
+	f.awaitStatus("the other timeline", func(s memberapi.ArchiveStatus) bool { return s.OtherTimeline == otherTimeline })
 	if listed := f.reads.Load(); listed >= 2*segments {
 		t.Errorf("%d segments were listed, of %d", listed, segments)
 	}

@@ -112,6 +112,9 @@ func (w *writer) write(ctx context.Context, s cutSegment) {
 		w.withLock(func() {
 			w.status.Revision, w.status.UnixMilli, w.status.CompleteAfter = s.Name.Last, s.Name.Time.UnixMilli(), max(s.completeAfter, w.lost.Last)
 			w.status.Auth = s.auth
+			if len(w.uncounted) < maxUncounted {
+				w.uncounted = append(w.uncounted, s.Name)
+			}
 		})
 	}
 }
@@ -122,8 +125,7 @@ func (w *writer) checkPrevious(ctx context.Context) {
 		return
 	}
 	if _, err := w.opened.Stat(ctx, w.previous.Key()); job.ReasonOf(err) == backupformat.NotFound {
-		w.Log.Warn("a segment was deleted, so the archive needs a new base", "key", w.previous.Key())
-		w.withLock(func() { w.lost = w.previous })
+		w.recordLoss(w.previous)
 	}
 }
 
