@@ -1,6 +1,7 @@
 package store
 
 import (
+	"crypto/tls"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -40,6 +41,7 @@ func TestMessages(t *testing.T) {
 		{"http://" + freeport.Address(t), "the connection cannot be established (connection refused)", ""},
 		{strings.Replace(serve(200, "", "", ""), "http", "https", 1), "the endpoint has https://, but the server does not speak TLS", "SetStoreEndpoint"},
 		{strings.Replace(untrusted.URL, "https", "http", 1), "the endpoint has http://, but the server speaks TLS", "SetStoreEndpoint"},
+		{serveSilentTLS(t, untrusted.TLS), "the endpoint has http://, but the server speaks TLS", "SetStoreEndpoint"},
 		{serve(404, "NoSuchKey", "", "") + "/bucket/", "the endpoint must not contain the bucket's name, which the store's URL already has", "SetStoreEndpoint"},
 		{serve(404, "NoSuchBucket", "", "") + "/s3", "the server finds no such bucket (HTTP 404 NoSuchBucket)", ""},
 		{untrusted.URL, "the server's certificate is not trusted (certificate signed by unknown authority)", ""},
@@ -54,4 +56,22 @@ func TestMessages(t *testing.T) {
 			t.Errorf("a Job would retry: %v", err)
 		}
 	}
+}
+
+// serveSilentTLS returns the http:// URL of a server that closes each connection without a TLS handshake, as versitygw does.
+func serveSilentTLS(t *testing.T, config *tls.Config) string {
+	t.Helper()
+	listener, err := tls.Listen("tcp", "127.0.0.1:0", config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = listener.Close() })
+
+	go func() {
+		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
+			_, _ = conn.Read(make([]byte, 1))
+			_ = conn.Close()
+		}
+	}()
+	return "http://" + listener.Addr().String()
 }

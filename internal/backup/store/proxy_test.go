@@ -89,7 +89,7 @@ func TestProxySelection(t *testing.T) {
 	} {
 		client, err := newHTTPClient(Options{}, c.secret, nil)
 		must(t, err)
-		proxy, err := client.Transport.(guardedTransport).Proxy(httptest.NewRequest(http.MethodGet, c.url, nil))
+		proxy, err := client.Transport.(*guardedTransport).Proxy(httptest.NewRequest(http.MethodGet, c.url, nil))
 		if err != nil || (proxy == nil) != (c.want == "") || proxy != nil && proxy.Hostname() != c.want {
 			t.Errorf("%s uses the proxy %v (%v), want %q", c.url, proxy, err, c.want)
 		}

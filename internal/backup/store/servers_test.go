@@ -153,8 +153,13 @@ func TestS3(t *testing.T) {
 		t.Run("TLS", func(t *testing.T) {
 			o := httpFixture.options
 			o.Endpoint = strings.Replace(o.Endpoint, "http", "https", 1)
-			assertAllOperationsFail(t, o, Unreachable)
+			assertAllOperationsFail(t, o, BadLocation)
 		})
+	})
+	t.Run("plain text to TLS", func(t *testing.T) {
+		o := fixture.options
+		o.Endpoint = strings.Replace(o.Endpoint, "https", "http", 1)
+		assertAllOperationsFail(t, o, BadLocation)
 	})
 	t.Run("read only", func(t *testing.T) {
 		readOnlyFixture := startVersityGW(t, root, "", newCertificate(t), "--readonly")

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -16,6 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/bulkconn"
+	"github.com/quorate/quorate/internal/lib/tlsprobe"
 	"github.com/quorate/quorate/internal/lib/usertext"
 )
 
@@ -60,7 +62,7 @@ func newHTTPClient(o Options, creds secretFiles, bytesTransferred *atomic.Int64)
 		// Objects must arrive exactly as they are stored.
 		DisableCompression: true,
 	}
-	return &http.Client{Transport: guardedTransport{transport}, CheckRedirect: checkRedirect}, nil
+	return &http.Client{Transport: &guardedTransport{Transport: transport}, CheckRedirect: checkRedirect}, nil
 }
 
 // maxErrorBodyBytes limits the body of an error response, which the SDKs read into memory.
@@ -70,19 +72,27 @@ const maxErrorBodyBytes = 64 << 10
 var needsTLSPattern = regexp.MustCompile(`HTTP request to an HTTPS server|HTTP request was sent to HTTPS port|plain HTTP to an SSL-enabled server`)
 
 // guardedTransport prepares error responses for the SDKs.
-type guardedTransport struct{ *http.Transport }
+type guardedTransport struct {
+	*http.Transport
+	// hasResponded is true once a request has had a response, so that the endpoint's scheme is right.
+	hasResponded atomic.Bool
+}
 
 // RoundTrip implements http.RoundTripper. It truncates an error response, and removes the request's credentials from
 // it. The tokens of a cloud identity are not in the Secret, so they are known only here.
-func (t guardedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+func (t *guardedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	response, err := t.Transport.RoundTrip(r)
 	if tunnelErr, ok := errors.AsType[tunnelError](err); ok && tunnelErr.isDenial() {
 		// Some SDKs drop the type of an error. They all pass this status on.
 		return &http.Response{StatusCode: http.StatusProxyAuthRequired, Header: http.Header{}, Body: http.NoBody, Request: r}, nil
 	}
-	if err != nil || response.StatusCode < http.StatusMultipleChoices {
-		return response, err
+	if err != nil {
+		return nil, cmp.Or(t.findWrongScheme(r, err), err)
 	}
+	if t.hasResponded.Store(true); response.StatusCode < http.StatusMultipleChoices {
+		return response, nil
+	}
+
 	body, _ := io.ReadAll(io.LimitReader(response.Body, maxErrorBodyBytes)) // the status is useful without the body too
 	_ = response.Body.Close()
 	if r.URL.Scheme == "http" && response.StatusCode == http.StatusBadRequest && needsTLSPattern.Match(body) {
@@ -93,6 +103,23 @@ func (t guardedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	text := newRedactor(append(strings.Fields(authorization), r.Header.Get("X-Amz-Security-Token"))).Replace(string(body))
 	response.Body, response.ContentLength = io.NopCloser(strings.NewReader(text)), int64(len(text))
 	return response, nil
+}
+
+// findWrongScheme returns errServerSpeaksTLS or nil. Some servers with TLS answer plain HTTP only by closing the connection.
+func (t *guardedTransport) findWrongScheme(r *http.Request, cause error) error {
+	proxy, _ := t.Proxy(r)
+	wasCutOff := classifyNetworkError(cause).reason == Interrupted
+	if r.URL.Scheme != "http" || proxy != nil || t.hasResponded.Load() || !wasCutOff {
+		return nil
+	}
+
+	probe := tlsprobe.Client{Dial: func(ctx context.Context, address string) (net.Conn, error) {
+		return (&net.Dialer{}).DialContext(ctx, "tcp", address)
+	}}
+	if errors.Is(probe.FindMistake(r.Context(), []string{"http://" + r.URL.Host}), tlsprobe.ErrServerSpeaksTLS) {
+		return errServerSpeaksTLS
+	}
+	return nil
 }
 
 // checkRedirect follows only redirects that preserve the method and the body. Any other redirect would turn a write
