@@ -184,7 +184,13 @@ func (r Reader) Catalog(ctx context.Context, dir string) (entries []backupformat
 	if err != nil {
 		return nil, err
 	}
-	bases := slices.DeleteFunc(inv.Listing().Backups, func(m backupformat.Manifest) bool { return r.Trust.checkTrusted(r.Store, m) != nil })
+	lacksData, err := inv.findWithoutData(ctx, r.Store)
+	if err != nil {
+		return nil, err
+	}
+	bases := slices.DeleteFunc(inv.Listing().Backups, func(m backupformat.Manifest) bool {
+		return lacksData[m.Name] || r.Trust.checkTrusted(r.Store, m) != nil
+	})
 	diverged, err := r.findDiverged(ctx, inv)
 	if err != nil {
 		return nil, err
@@ -200,14 +206,34 @@ func (r Reader) Catalog(ctx context.Context, dir string) (entries []backupformat
 		if period, ok := periods[c.Name]; ok {
 			entry.Period = &period
 		}
-		if c.problem != nil {
+		switch {
+		case c.problem != nil:
 			entry = backupformat.CatalogEntry{Name: c.Name, Problem: ReasonOf(c.problem)}
+		case lacksData[c.Name]:
+			entry = backupformat.CatalogEntry{Name: c.Name, Problem: backupformat.Damaged}
 		}
 		if entry.Problem != backupformat.NoBackup { // It was deleted since it was listed.
 			entries = append(entries, entry)
 		}
 	}
 	return entries, nil
+}
+
+// findWithoutData returns the backups that have only their manifest.
+func (inv *Inventory) findWithoutData(ctx context.Context, st Store) (map[backupformat.Name]bool, error) {
+	var suspects []backupformat.Name
+	for _, c := range inv.backups {
+		if c.problem == nil && inv.data[c.DataKey()].Key == "" {
+			suspects = append(suspects, c.Name)
+		}
+	}
+
+	missing, err := inv.findMissing(ctx, st, suspects)
+	lacksData := map[backupformat.Name]bool{}
+	for _, i := range missing {
+		lacksData[suspects[i]] = true
+	}
+	return lacksData, err
 }
 
 // view is the inventory of one cluster as a selection sees it: without the excluded backups and timelines, and with trust checked.

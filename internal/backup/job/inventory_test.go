@@ -139,6 +139,23 @@ func TestUnreadableObject(t *testing.T) {
 	}
 }
 
+// TestCatalogNotesMissingData verifies that a manifest alone is not listed as a backup that can be restored.
+func TestCatalogNotesMissingData(t *testing.T) {
+	a := newArchived(t)
+	intact, emptied := a.saveBase(10, 2, 10), a.saveBase(20, 2, 20)
+	must(t, a.st.Delete(t.Context(), emptied.DataKey()))
+
+	entries, err := a.selector.reader(a.st, a.ids).Catalog(t.Context(), "prod/demo/")
+	must(t, err)
+	problems := map[backupformat.Name]backupformat.Reason{}
+	for _, e := range entries {
+		problems[e.Name] = e.Problem
+	}
+	if len(problems) != 2 || problems[intact.Name] != "" || problems[emptied.Name] != backupformat.Damaged {
+		t.Errorf("the catalog has the problems %v", problems)
+	}
+}
+
 // TestUnreadableOwnBackup verifies that a bootstrap from another cluster's backups does not bypass an own one that it cannot read.
 func TestUnreadableOwnBackup(t *testing.T) {
 	h := newHistory(t)
