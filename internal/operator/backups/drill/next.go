@@ -103,6 +103,10 @@ func (o Observation) checkProgress(c *TempCluster, now time.Time) Decision {
 		outcome.Result = Failed
 		outcome.Message = message.Newf("EtcdBackup %q could not be restored", c.Backup).Join(c.FailureMessage).
 			Note("The next drill tries the newest backup in the schedule's store")
+		if c.NeedsNewBackup { // The cluster has all writes, so none must be given up.
+			harmless := slices.DeleteFunc(slices.Clone(outcome.Message.Advice), func(a advice.Advice) bool { return a.IsLastResort })
+			outcome.Message.Advice = slices.Insert(harmless, 0, advice.MakeNewBackup.With("store", o.StoreName))
+		}
 	case c.Comparison != nil:
 		outcome.Result, outcome.Message = c.Comparison.evaluate(c.Backup, o.StoreName, outcome.Duration)
 		if outcome.VerifiedSegments = c.Comparison.VerifiedSegments; outcome.VerifiedSegments > 0 {
@@ -116,6 +120,9 @@ func (o Observation) checkProgress(c *TempCluster, now time.Time) Decision {
 			Advise(advice.RaiseDrillTimeout.With("schedule", o.Drill.Schedule, "duration", longer).If(longer != ""))
 	default:
 		d := reportInProgress("EtcdBackup %q is being restored into EtcdCluster %q.", c.Backup, c.Name)
+		if c.IsStalled {
+			d.Message = d.Message.Note("That cluster is stalled", c.WaitMessage).Advise(advice.ShowStatus.With("cluster", c.Name))
+		}
 		d.RequeueAfter = min(remaining, pollInterval)
 		return d
 	}

@@ -72,6 +72,10 @@ type TempCluster struct {
 	Deleting bool
 	// FailureMessage explains why the restore cannot succeed. It is empty while success is possible.
 	FailureMessage message.Message
+	// NeedsNewBackup is true if that is because the backup or its archive is damaged or incomplete.
+	NeedsNewBackup bool
+	// IsStalled is true if the cluster cannot go on without the user. WaitMessage has the cause.
+	IsStalled bool
 	// ServingSince is when the cluster started serving, or zero if it does not serve.
 	ServingSince time.Time
 	// WaitMessage explains in full sentences why the restore or the comparison has not finished.

@@ -41,11 +41,9 @@ func observeDrillCluster(ctx context.Context, o *observe.Observer, c *v1alpha1.E
 	if progress.Deleting || c.Name == finishedName {
 		return progress, nil
 	}
-	progress.WaitMessage = clusterWaitMessage(c)
+	progress.WaitMessage, progress.IsStalled = clusterWaitMessage(c), meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionStalled)
 	if c.Status.ClusterID == "" {
-		failure, err := observeDrillFailure(ctx, o, c)
-		progress.FailureMessage = failure
-		return progress, err
+		return progress, observeDrillFailure(ctx, o, c, progress)
 	}
 	ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
 	if ready == nil || ready.Status != metav1.ConditionTrue || ready.ObservedGeneration != c.Generation {
@@ -67,25 +65,27 @@ func clusterWaitMessage(c *v1alpha1.EtcdCluster) string {
 	return diagnosis.Read(c.Status.Conditions, c.Status.Diagnoses, conditionType).Explanation()
 }
 
-// observeDrillFailure returns a message if the drill cluster can never form: its Job has failed permanently, or its
-// backup is missing or unreadable. It is empty for all other problems, which may still resolve.
-func observeDrillFailure(ctx context.Context, o *observe.Observer, c *v1alpha1.EtcdCluster) (none message.Message, _ error) {
+// observeDrillFailure sets the failure if the drill cluster can never form: its Job has failed permanently, or its
+// backup is missing or unreadable. All other problems may still resolve.
+func observeDrillFailure(ctx context.Context, o *observe.Observer, c *v1alpha1.EtcdCluster, progress *TempCluster) error {
 	_, job, err := o.ObserveJob(ctx, c, resource.SendJobName(c))
 	if err != nil {
-		return none, err
+		return err
 	}
-	if job.State == state.JobFailed || backupformat.Reason(job.Failure.Reason).IsPermanentForRestore() {
-		return message.New("The Job reports: "+message.Clause(job.Failure.Text), job.Advice...), nil
+	if cause := backupformat.Reason(job.Failure.Reason); job.State == state.JobFailed || cause.IsPermanentForRestore() {
+		progress.FailureMessage = message.New("The Job reports: "+message.Clause(job.Failure.Text), job.Advice...)
+		progress.NeedsNewBackup = cause == backupformat.Damaged || cause == backupformat.BrokenManifest || cause == backupformat.NotArchived
+		return nil
 	}
-	stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
-	if stalled == nil || stalled.Status != metav1.ConditionTrue {
-		return none, nil
+	if !progress.IsStalled {
+		return nil
 	}
-	switch reason.Reason(stalled.Reason) {
+
+	switch reason.Reason(meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled).Reason) {
 	case reason.BackupMissing, reason.IncompatibleVersion:
-		return message.New(clusterWaitMessage(c)), nil
+		progress.FailureMessage = message.New(progress.WaitMessage)
 	}
-	return none, nil
+	return nil
 }
 
 // observeDrillData returns the key hashes of a serving drill cluster, and the values that its backup expects. If the

@@ -68,7 +68,9 @@ func (p *Part) writeRequest(out *scope.Status) {
 		set(p.Ended.Request, v1alpha1.RequestFailed, p.Ended.Message)
 	case hasEnded:
 		set(p.Ended.Request, v1alpha1.RequestCompleted, p.Ended.Message)
-	case previous.Phase == v1alpha1.RequestRunning && !isItsDrillRunning:
+	case previous.Phase == v1alpha1.RequestRunning && isItsDrillRunning:
+		set(previous.Value, v1alpha1.RequestRunning, p.Decision.Message)
+	case previous.Phase == v1alpha1.RequestRunning:
 		set(previous.Value, v1alpha1.RequestFailed, message.New("The request was canceled"))
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/test/cure"
@@ -27,7 +28,7 @@ import (
 //	cluster NAME BACKUP STARTED [leaving] [serving=..]
 //	bootstrap HASH                    failed-with HASH    the bootstrap of the last drill, which has failed
 //	request VALUE                     the pending request
-//	failed WORDS                      waiting WORDS
+//	failed WORDS                      waiting WORDS       damaged WORDS       stalled WORDS
 //	promised REVISION COMPACT HASH    member NAME REVISION COMPACT HASH
 //	sha BACKEDUP RESTORED             behind              compacted           archived
 func TestStories(t *testing.T) {
@@ -114,6 +115,11 @@ func (s *story) applyClusterInput(words []string, value string) {
 		}
 	case "failed":
 		s.TempCluster.FailureMessage = message.New(value)
+	case "damaged":
+		s.TempCluster.FailureMessage = message.New(value, advice.AuditStore, advice.ExcludeAtBootstrap.Proven())
+		s.TempCluster.NeedsNewBackup = true
+	case "stalled":
+		s.TempCluster.WaitMessage, s.TempCluster.IsStalled = value, true
 	case "waiting":
 		s.TempCluster.WaitMessage = value
 	case "sha":

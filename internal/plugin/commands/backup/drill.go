@@ -111,7 +111,7 @@ func requestDrill(ctx context.Context, sess *session.Session, s *v1alpha1.EtcdBa
 
 	result := s.Status.Request
 	if result.Phase != v1alpha1.RequestCompleted {
-		return exit.Errorf(exit.Stalled, "the drill of EtcdBackupSchedule %s failed. %s", s.Name, result.Message)
+		return exit.Errorf(exit.Stalled, "the drill of EtcdBackupSchedule %s did not succeed. %s", s.Name, result.Message)
 	}
 	sess.PrintLinef(sess.Out, "%s", result.Message)
 	return nil
