@@ -14,7 +14,7 @@ var (
 		`\bkubectl (-n \S+ [a-z-]+|quorate|annotate|apply|config|cordon|delete|describe|drain|get|label|logs|patch|rollout|scale|taint|uncordon) `)
 	// clusterScopedPattern matches the start of a command on an object that has no namespace, or whose manifest names it.
 	clusterScopedPattern = regexp.MustCompile(`^kubectl (apply|(un)?cordon|drain|\w+ (--\S+ )*(nodes?|pv|storageclass(es)?))\b`)
-	hasNamespacePattern  = regexp.MustCompile(`^kubectl (quorate (--\S+ \S+ )*)?-n `)
+	hasNamespacePattern  = regexp.MustCompile(`^kubectl ((quorate (--\S+ \S+ )*)?-n|get \w+ -A) `)
 	shellSafePattern     = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
 )
 

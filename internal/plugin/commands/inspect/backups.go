@@ -26,12 +26,13 @@ import (
 	"github.com/quorate/quorate/internal/plugin/storejob"
 )
 
-// BackupSummary is the status of an object that no EtcdCluster reports on: a store, or a schedule or backup of an external etcd.
+// BackupSummary is the status of an object that no EtcdCluster reports on: a store, a schedule or backup of an external etcd,
+// or a schedule without its cluster.
 type BackupSummary struct {
 	Kind      string `json:"kind"`
 	Name      string `json:"name"`
 	Namespace string `json:"namespace"`
-	// Subject is the URL of a store, or external.SECRETNAME.
+	// Subject is the URL of a store, external.SECRETNAME, or the name of a missing cluster.
 	Subject string `json:"subject,omitempty"`
 	// Problem is true if the user must act.
 	Problem bool   `json:"problem"`
@@ -71,6 +72,31 @@ func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule) BackupSummary {
 	return summary
 }
 
+// summarizeStraySchedules returns those of the schedules whose cluster does not exist, so that no cluster reports on them.
+func summarizeStraySchedules(schedules ...v1alpha1.EtcdBackupSchedule) (summaries []BackupSummary) {
+	for _, s := range schedules {
+		if c := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionScheduled); c != nil && c.Reason == string(reason.ClusterNotFound) {
+			summaries = append(summaries, newBackupSummary(v1alpha1.KindEtcdBackupSchedule, &s, s.Spec.SourceName(), c, c.Status, s.Status.Diagnoses))
+		}
+	}
+	return summaries
+}
+
+// listStraySchedules returns the stray schedules of the namespace if a cluster has no schedule, because one may have a misspelled name.
+func listStraySchedules(ctx context.Context, sess *session.Session, cluster string) []BackupSummary {
+	list := &v1alpha1.EtcdBackupScheduleList{}
+	_ = sess.List(ctx, list, client.InNamespace(sess.Namespace)) // A user who may not list them still gets the rest of the status.
+	if slices.ContainsFunc(list.Items, func(s v1alpha1.EtcdBackupSchedule) bool { return s.Spec.SourceName() == cluster }) {
+		return nil
+	}
+
+	summaries := summarizeStraySchedules(list.Items...)
+	for i, s := range summaries {
+		summaries[i].Advice = sess.TargetFlags().AddToAdvice(s.Advice)
+	}
+	return summaries
+}
+
 func summarizeBackup(b *v1alpha1.EtcdBackup) BackupSummary {
 	for _, conditionType := range []string{v1alpha1.ConditionFailed, v1alpha1.ConditionStalled} {
 		if c := etcdcluster.FindTrueCondition(b.Status.Conditions, conditionType); c != nil {
@@ -95,6 +121,7 @@ func listBackupSummaries(ctx context.Context, sess *session.Session, namespace s
 			if o.Spec.External != nil {
 				summaries = append(summaries, summarizeSchedule(o))
 			}
+			summaries = append(summaries, summarizeStraySchedules(*o)...)
 			if key, at := o.Namespace+"/"+o.Spec.SourceName(), o.Status.LastSuccessfulTime; at != nil && at.After(lastSuccess[key]) {
 				lastSuccess[key] = at.Time
 			}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -49,6 +50,20 @@ func TestProblemsCoverStoresAndExternalBackups(t *testing.T) {
 			t.Error("an object without a problem is listed")
 		}
 	}
+}
+
+// TestStatusShowsStraySchedule verifies that a schedule with a misspelled cluster gives the next step, and is listed as a problem.
+func TestStatusShowsStraySchedule(t *testing.T) {
+	c, pod := newBackedUpCluster(time.Now(), v1alpha1.ArchiveNone, "")
+	stray := &v1alpha1.EtcdBackupSchedule{}
+	stray.Name, stray.Spec.ClusterName = "hourly", "dmeo"
+	stray.Status.Conditions = []metav1.Condition{plugintest.NewCondition("Scheduled", "False", "ClusterNotFound", "There is no such cluster.")}
+	stray.Status.Diagnoses = plugintest.Advise(stray.Status.Conditions, map[string][]advice.Advice{"Scheduled": {{Name: "Rename", Text: "Correct it."}}})
+	sess := plugintest.NewSession(t, nil, c, pod, stray)
+
+	plugintest.Must(t, showCluster(t.Context(), sess, []string{c.Name}, output.Text, false))
+	plugintest.Must(t, showClusters(t.Context(), sess, listOptions{}, output.Text))
+	plugintest.RequireOutput(t, sess, "Schedule hourly (dmeo): ClusterNotFound. There is no such cluster. Next step Correct it.", "dmeo yes ClusterNotFound")
 }
 
 func TestStatusOfExternalEtcd(t *testing.T) {

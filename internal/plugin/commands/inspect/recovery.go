@@ -41,10 +41,7 @@ func summarizeRecovery(c *v1alpha1.EtcdCluster, facts recoveryFacts) *RecoverySu
 	}
 	r := &RecoverySummary{RecoveryPoint: *c.Status.RecoveryPoint}
 	if r.BackupTime == nil {
-		r.Message = "A disaster now would lose all data: there is no verified backup."
-		if t := c.Status.Timeline; t != nil && len(t.Ancestors) > 0 {
-			r.Message = "A disaster now would lose at least all writes since the restore: this timeline has no verified backup."
-		}
+		r.Message = describeLossWithoutBackup(c)
 		return r
 	}
 
@@ -66,6 +63,17 @@ func summarizeRecovery(c *v1alpha1.EtcdCluster, facts recoveryFacts) *RecoverySu
 	}
 	r.Message = strings.Join(sentences, " ")
 	return r
+}
+
+func describeLossWithoutBackup(c *v1alpha1.EtcdCluster) string {
+	switch t := c.Status.Timeline; {
+	case c.Status.ClusterID == "" && c.Spec.Bootstrap != nil:
+		return "The cluster is not formed yet, so it has no writes of its own to lose."
+	case t != nil && len(t.Ancestors) > 0:
+		return "A disaster now would lose at least all writes since the restore: this timeline has no verified backup."
+	default:
+		return "A disaster now would lose all data: there is no verified backup."
+	}
 }
 
 // estimateLoss returns the period whose writes are in no store, and a clause about them. There must be a backup.

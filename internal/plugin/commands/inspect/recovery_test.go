@@ -69,6 +69,9 @@ func TestStatusShowsRecoveryPoint(t *testing.T) {
 		"deleted keys":   {archive: none, problem: reason.BackupBlocked, cell: "42m?", text: "It may lose more"},
 		"no drill":       {archive: none, change: func(c cluster) { c.Status.RecoveryPoint.LastSuccessfulDrillTime = nil }, cell: "42m", text: "No drill"},
 		"no backup":      {archive: none, change: func(c cluster) { c.Status.RecoveryPoint.BackupTime = nil }, cell: "none", text: "all data"},
+		"recovering": {archive: none, cell: "none", text: "not formed yet", change: func(c cluster) {
+			c.Spec.Bootstrap, c.Status.ClusterID, c.Status.RecoveryPoint.BackupTime = &v1alpha1.Bootstrap{}, "", nil
+		}},
 		"hibernated": {archive: none, cell: "0s", text: "no write", change: func(c cluster) {
 			c.Spec.Hibernated, c.Status.Hibernation = true, &v1alpha1.HibernationStatus{Archive: v1alpha1.ArchiveComplete}
 		}},

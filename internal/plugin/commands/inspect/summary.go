@@ -102,6 +102,8 @@ type Summary struct {
 	advice      map[string][]v1alpha1.Advice
 	problems    map[string]bool
 	restoreName string
+	// straySchedules have no cluster, and may have been meant for this one.
+	straySchedules []BackupSummary
 	// isObserved is true if the status describes the current spec.
 	isObserved, isProgressing bool
 	// isOutdated is true if the pods contradict the status.
@@ -207,7 +209,7 @@ func findProblems(c *v1alpha1.EtcdCluster) map[string]bool {
 // addRelatedObjects adds the facts from the cluster's schedules, EtcdUsers and stores.
 func (s *Summary) addRelatedObjects(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) {
 	s.NextBackup, s.Users, s.Stores = findNextBackupTime(ctx, sess, c), summarizeUsers(ctx, sess, c), summarizeStoresOf(ctx, sess, c.Name)
-	s.BackupProgress = findBackupProgress(ctx, sess, c)
+	s.BackupProgress, s.straySchedules = findBackupProgress(ctx, sess, c), listStraySchedules(ctx, sess, c.Name)
 	if r := findPendingRestore(ctx, sess, c); r != nil {
 		d := diagnosis.ForDisplay(r.Status.Conditions, r.Status.Diagnoses, v1alpha1.ConditionComplete)
 		s.PendingRestore = strings.TrimSpace(fmt.Sprintf("EtcdRestore %q is about to replace the data. %s", r.Name, d.Cause))

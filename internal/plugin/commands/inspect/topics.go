@@ -47,8 +47,8 @@ func (s Summary) listTopics() []topic {
 	if s.Recovery != nil {
 		topics = append(topics, topic{label: "Recovery", text: s.Recovery.Message})
 	}
-	for _, store := range s.Stores { // A store that fails is the cause of backups that fail.
-		topics = append(topics, store.asTopic())
+	for _, cause := range slices.Concat(s.Stores, s.straySchedules) { // Each may be why backups fail.
+		topics = append(topics, cause.asTopic())
 	}
 	topics = append(topics,
 		fromCondition("Backups", backups, v1alpha1.ConditionBackupHealthy),
