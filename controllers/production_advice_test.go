@@ -93,7 +93,9 @@ func TestArchiveAdviceNamesOtherStore(t *testing.T) {
 	s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.StoreName = exclusive })
 
 	use := cure.Follow(t, advice.UseOnlyStore).Reached(s.scheduleMessage(v1alpha1.ConditionArchiving))
+	s.finishBackup(s.settleSchedule().Status.LastBackup, true)
 	runCommand(t, use.Command())
+	s.wantArchiverAccess(true)
 	s.startArchive()
 	use.Cured(s.scheduleReason(v1alpha1.ConditionArchiving))
 }

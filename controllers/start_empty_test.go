@@ -82,6 +82,34 @@ func TestEmptyStartBesideOrphans(t *testing.T) {
 	startEmpty.Cured("")
 }
 
+// TestFailedRecoveryNamesOrphan verifies that a manifest without ifNoBackup gets the command for the former namespace first.
+func TestFailedRecoveryNamesOrphan(t *testing.T) {
+	t.Parallel()
+	tenant, f := createCluster(t, nil).Namespace, newBootstrapFixture(t)
+	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap.IfNoBackup = "" })
+	f.createStore(mainStore, "volume://backups")
+	f.collectEvents()
+
+	key := keyIn(f.cluster, resource.SendJobName(f.cluster))
+	if request := backuppod.RequestOf(getAs[batchv1.Job](t, key)); !request.Send.FindLookAlikes || request.Send.AllowEmpty {
+		t.Fatalf("the Job has the request %s", request.Encode())
+	}
+	result := backupformat.Result{Reason: backupformat.NoBackup, Message: "the store has no backup of the cluster", Advice: []string{advice.ListBackups.Name}}
+	result.Fetch.LookAlikes.Accepted = []backupformat.LookAlike{{Namespace: "lost", Cluster: "demo"}, {Namespace: tenant, Cluster: "demo"}}
+	finishJob(t, key, false, result)
+
+	f.wantStalled("RestoreFailed", "lost/demo")
+	m := f.readMessage(v1alpha1.ConditionStalled)
+	if m.Advice[0].Name != advice.RecoverOrphans.Name || strings.Contains(m.String(), tenant) {
+		t.Fatalf("the message is: %s", m)
+	}
+	runCommand(t, m.Advice[0].Command)
+	f.settle(t, f.cluster)
+	if request := backuppod.RequestOf(getAs[batchv1.Job](t, key)); request.Selection.Namespace != "lost" {
+		t.Errorf("the next Job has the request %s", request.Encode())
+	}
+}
+
 // TestEmptyStartNamesNoTenant verifies that the backups of a running cluster give only a Warning without its namespace.
 func TestEmptyStartNamesNoTenant(t *testing.T) {
 	t.Parallel()

@@ -36,7 +36,7 @@ type FetchResult struct {
 
 	// StoreEmpty is true if Send was allowed to find no backup of the cluster, and the store has none.
 	StoreEmpty bool `json:"storeEmpty,omitempty"`
-	// LookAlikes is set only with StoreEmpty.
+	// LookAlikes is set only if the store has no backup of the cluster.
 	LookAlikes LookAlikes `json:"lookAlikes,omitzero"`
 }
 

@@ -90,9 +90,22 @@ func (a Advisor) Advise(reason backupformat.Reason, names []string) []advice.Adv
 	}
 	var filled message.Message
 	for _, entry := range m.Advice {
-		filled = filled.Advise(a.Fill(a.adapt(entry, request)))
+		filled = filled.Advise(a.complete(entry, request)...)
 	}
 	return filled.Advice
+}
+
+// complete returns what to advise for an entry. A saved copy of the keys comes first, because only that has a command.
+func (a Advisor) complete(entry advice.Advice, r backupformat.Request) []advice.Advice {
+	encryption, signing := findSecret(a.Job, encryptionVolume), findSecret(a.Job, signingVolume)
+	switch {
+	case entry == advice.TrustRotatedKey && signing != "":
+		return []advice.Advice{advice.AddFormerIdentities.With("keys", signing)}
+	case entry == advice.AddAgeIdentity && encryption != "":
+		return []advice.Advice{advice.AddFormerIdentities.With("keys", encryption), a.Fill(entry)}
+	default:
+		return []advice.Advice{a.Fill(a.adapt(entry, r))}
+	}
 }
 
 // adapt returns the variant of an entry that fits the Job's store and owner.
@@ -180,9 +193,12 @@ func findKey(secret *corev1.Secret, key string) (found string) {
 }
 
 // SecretName returns the name of the Secret with the credentials of a Job's store, or "".
-func SecretName(job *batchv1.Job) string {
+func SecretName(job *batchv1.Job) string { return findSecret(job, credentialsVolume) }
+
+// findSecret returns the name of the Secret in a volume of a Job, or "".
+func findSecret(job *batchv1.Job, volume string) string {
 	for _, v := range job.Spec.Template.Spec.Volumes {
-		if v.Name == credentialsVolume && v.Secret != nil {
+		if v.Name == volume && v.Secret != nil {
 			return v.Secret.SecretName
 		}
 	}

@@ -93,3 +93,19 @@ func TestAdviceHasChoice(t *testing.T) {
 		}
 	}
 }
+
+// TestAdviceMergesSavedKeys verifies that the first advice for a backup with other keys is a command for the right Secret.
+func TestAdviceMergesSavedKeys(t *testing.T) {
+	store := v1alpha1.EtcdBackupStoreSpec{
+		URL: "s3://bucket", Encryption: &v1alpha1.BackupEncryption{SecretName: "encrypts"}, Signing: &v1alpha1.BackupSigning{SecretName: "signs"},
+	}
+	advisor := Advisor{Job: NewJob(store, Settings{}, backupformat.Request{Send: &backupformat.Send{}})}
+	for secret, got := range map[string][]advice.Advice{
+		"encrypts": advisor.Advise(backupformat.WrongKey, nil),
+		"signs":    advisor.Advise(backupformat.NotTrusted, []string{advice.TrustRotatedKey.Name, advice.AllowUnprotected.Name}),
+	} {
+		if !strings.HasSuffix(got[0].Command, "backup-keys "+secret+" --merge "+secret+".yaml") {
+			t.Errorf("%s: got %v", secret, got)
+		}
+	}
+}

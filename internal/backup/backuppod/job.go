@@ -21,7 +21,7 @@ import (
 // ScratchMount is the mount of the directory for large temporary files.
 var ScratchMount = corev1.VolumeMount{Name: "scratch", MountPath: "/scratch"}
 
-const credentialsVolume = "store-credentials"
+const credentialsVolume, encryptionVolume, signingVolume = "store-credentials", "age", "signing"
 
 // Settings holds the inputs of a Job besides its store and its request.
 type Settings struct {
@@ -184,11 +184,11 @@ func (p *podBuilder) mountKeys(store v1alpha1.EtcdBackupStoreSpec, r *backupform
 		if r.Witness == nil { // It decrypts nothing.
 			keys = append(keys, backupformat.KeyIdentities)
 		}
-		r.Paths.Age = p.mountSecret("age", e.SecretName, new(true), keys...)
+		r.Paths.Age = p.mountSecret(encryptionVolume, e.SecretName, new(true), keys...)
 		r.Store.OfflineIdentities = e.OfflineIdentities
 	}
 	if s := store.Signing; s != nil {
-		r.Paths.Signing = p.mountSecret("signing", s.SecretName, new(true), backupformat.KeyPrivateKey, backupformat.KeyPublicKeys)
+		r.Paths.Signing = p.mountSecret(signingVolume, s.SecretName, new(true), backupformat.KeyPrivateKey, backupformat.KeyPublicKeys)
 	}
 	r.Store.TrustedPublicKeys = store.TrustedPublicKeys
 }

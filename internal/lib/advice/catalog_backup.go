@@ -50,8 +50,8 @@ var (
 		kubectl(`patch secret {secret} --type json -p '[{"op":"move","from":"/data/{key}","path":"/data/{newName}"}]'`))
 	RemoveStoreSecretKey = define("RemoveStoreSecretKey", "If nothing needs the key {key} of Secret {secret}, remove it",
 		kubectl(`patch secret {secret} --type json -p '[{"op":"remove","path":"/data/{key}"}]'`))
-	AddFormerIdentities = define("AddFormerIdentities", "Add the former keys to Secret {secret}, from the copy that you saved of them",
-		plugin("backup-keys {secret} --merge {secret}.yaml"))
+	AddFormerIdentities = define("AddFormerIdentities", "If the keys were rotated or created again, add those of your saved copy to Secret {keys}",
+		plugin("backup-keys {keys} --merge {keys}.yaml"))
 	CorrectExternalSecret = define("CorrectExternalSecret", "If this backup is intended, add what is missing to Secret {secret}. "+
 		"Otherwise correct spec.external.endpoints or spec.storeName, in the schedule or a new EtcdBackup")
 

@@ -41,7 +41,7 @@ func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, 
 	}
 
 	if drilled := scope.PublishedCondition(s, v1alpha1.ConditionDrillSucceeded); s.Spec.Drill != nil && drilled.Status == metav1.ConditionFalse {
-		source.DrillFailure = drilled.Message
+		source.DrillFailure, source.DrilledAt = drilled.Message, ptr.Deref(s.Status.LastDrill, v1alpha1.BackupDrillEnd{}).CompletionTime.Time
 	}
 	if checked := scope.PublishedCondition(s, v1alpha1.ConditionStoreChecked); checked.Reason == reason.StoreCheckFailed {
 		source.CheckFailure = checked.Message

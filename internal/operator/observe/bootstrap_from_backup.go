@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
@@ -118,7 +119,10 @@ func (o *Observer) observeSendJob(ctx context.Context, req backupRequest, from *
 	src.Retryable = backupformat.Reason(job.Failure.Reason).IsOutage() && resource.DrillScheduleName(c) == "" // A drill reports the failure instead.
 	// A corrected Secret replaces the Job, and the cache would hide it for minutes.
 	if job.State == state.JobFailed && from != nil {
-		o.Secrets.Forget(client.ObjectKey{Namespace: c.Namespace, Name: from.Store.SecretName})
+		encryption, signing := ptr.Deref(from.Store.Encryption, v1alpha1.BackupEncryption{}), ptr.Deref(from.Store.Signing, v1alpha1.BackupSigning{})
+		for _, name := range []string{from.Store.SecretName, encryption.SecretName, signing.SecretName} {
+			o.Secrets.Forget(client.ObjectKey{Namespace: c.Namespace, Name: name})
+		}
 	}
 	r := &cmp.Or(job.Result, &backupformat.Result{}).Fetch
 	src.MayStartEmpty = from != nil && req.requester == client.Object(c) && resource.MayStartEmpty(c)
@@ -128,8 +132,12 @@ func (o *Observer) observeSendJob(ctx context.Context, req backupRequest, from *
 			observeSentBackup(r, from, src)
 		}
 	}
-	if src.StoreEmpty && !src.JobOutdated {
+	switch {
+	case src.JobOutdated:
+	case src.StoreEmpty:
 		src.LookAlikes, err = o.observeLookAlikes(ctx, c, r.LookAlikes)
+	case len(job.LookAlikes) > 0 && c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Restore != nil:
+		err = o.adviseOnOrphans(ctx, c, job.LookAlikes, src)
 	}
 	return err
 }

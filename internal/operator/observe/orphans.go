@@ -2,12 +2,14 @@ package observe
 
 import (
 	"context"
+	"slices"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/backup/orphans"
 	"github.com/quorate/quorate/internal/backup/storeref"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -23,4 +25,14 @@ func (o *Observer) observeLookAlikes(ctx context.Context, c *v1alpha1.EtcdCluste
 		out.RecoverAdvice = backuppod.AdviseOnOrphan(c, found.Orphans[0])
 	}
 	return out, nil
+}
+
+// adviseOnOrphans adds to the failure of a bootstrap without a backup how to continue with the data of an orphan, if there is one.
+func (o *Observer) adviseOnOrphans(ctx context.Context, c *v1alpha1.EtcdCluster, reported []backupformat.LookAlike, src *state.BackupSource) error {
+	found, err := o.observeLookAlikes(ctx, c, backupformat.LookAlikes{Accepted: reported})
+	if found.Orphans != "" {
+		src.Failure += ". The store has backups with this name whose cluster does not exist: " + found.Orphans
+		src.Advice = slices.Concat([]advice.Advice{found.RecoverAdvice}, src.Advice)
+	}
+	return err
 }

@@ -53,6 +53,9 @@ func adviseOnMissingSecret(name string, store v1alpha1.EtcdBackupStoreSpec, keys
 	}
 }
 
+// shortKeyNames are the names that MinIO and many charts have for a key.
+var shortKeyNames = map[string]string{"access-key-id": "access-key", "secret-access-key": "secret-key"}
+
 // findIntendedKey returns the known key that an unknown one stands for, or "". It ignores case, separators and the order of the
 // letters. It never returns a key that the Secret has, because the renaming would overwrite that.
 func findIntendedKey(unknown string, known []string, data map[string][]byte) string {
@@ -62,7 +65,8 @@ func findIntendedKey(unknown string, known []string, data map[string][]byte) str
 		return string(letters)
 	}
 	for _, key := range known {
-		if _, isTaken := data[key]; !isTaken && sortLetters(key) == sortLetters(unknown) {
+		isSame := sortLetters(key) == sortLetters(unknown) || shortKeyNames[key] != "" && sortLetters(shortKeyNames[key]) == sortLetters(unknown)
+		if _, isTaken := data[key]; !isTaken && isSame {
 			return key
 		}
 	}

@@ -26,6 +26,7 @@ func TestFindIntendedKey(t *testing.T) {
 	known, data := []string{"access-key-id", "endpoint", "ca.crt"}, map[string][]byte{"ca.crt": nil}
 	for unknown, want := range map[string]string{
 		"endpiont": "endpoint", "ACCESS_KEY_ID": "access-key-id", "accessKeyID": "access-key-id", "CA.crt": "", "url": "",
+		"accessKey": "access-key-id",
 	} {
 		if got := findIntendedKey(unknown, known, data); got != want {
 			t.Errorf("%s: got %q, want %q", unknown, got, want)

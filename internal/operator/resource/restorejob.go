@@ -166,7 +166,7 @@ func SendJob(c *v1alpha1.EtcdCluster, owner Object, from RestoreFrom, volumeIDs 
 	}
 	if !from.IsNamed() {
 		r.Selection, r.Send.AllowEmpty = backuppod.SelectForBootstrap(c), MayStartEmpty(c)
-		r.Send.FindLookAlikes = c.Spec.Bootstrap.IfNoBackup == v1alpha1.NoBackupStartEmpty
+		r.Send.FindLookAlikes = c.Spec.Bootstrap.IfNoBackup != v1alpha1.NoBackupStartEmptyWithoutAsking && DrillScheduleName(c) == ""
 	} else if storeref.OfRecovery(c) != "" { // The store may have later timelines of the cluster.
 		r.Selection = backuppod.SelectForBootstrap(c)
 	}

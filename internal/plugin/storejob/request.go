@@ -174,7 +174,7 @@ func (s *Selected) checkUsable() error {
 		return fmt.Errorf("%s cannot be read (%s), so nothing was done. Choose another backup", s.location(), s.Problem)
 	case s.listed && missing != "" && !s.allowUnprotected:
 		return exit.Errorf(exit.Stalled, "the backup %s is %s, which EtcdBackupStore %s requires. If the keys were rotated or created again, "+
-			"apply your saved copy. Otherwise it is older than the keys, or someone else has "+
+			"add your saved copy with kubectl quorate backup-keys --merge. Otherwise it is older than the keys, or someone else has "+
 			"put it there. Nothing was done. If you know that it is yours, add --allow-unprotected", s.ShortName(), missing, s.Settings.Store.Name)
 	}
 	return nil

@@ -90,6 +90,8 @@ type Source struct {
 	// DrillFailure explains why the last drill failed. It is empty if it did not fail, or if no
 	// drill has run.
 	DrillFailure message.Message
+	// DrilledAt is when that drill ended.
+	DrilledAt time.Time
 	// RetentionWarning explains what is wrong with its retention, or what that is about to delete. It may be empty.
 	RetentionWarning message.Message
 	// FormerLineages are the unacknowledged lineages in the store that the cluster does not continue, newest first.
@@ -112,6 +114,15 @@ type Source struct {
 // isProvenBy reports whether b shows that the schedule works: it is verified, and is its own or a manual one in its store.
 func (s Source) isProvenBy(b summary.Backup, scheduleOf map[string]string) bool {
 	return b.IsVerified() && (scheduleOf[b.Name] == s.Name || scheduleOf[b.Name] == "" && b.Store == s.Store)
+}
+
+// describeDrillFailure advises a new drill first if a backup has succeeded since the last one, because the cause may then be gone.
+func (s Source) describeDrillFailure(newest summary.Backup) message.Message {
+	m := message.Newf("The last drill of EtcdBackupSchedule %q failed", s.Name).Join(s.DrillFailure)
+	if newest.Created.After(s.DrilledAt) {
+		m.Advice = message.New("", advice.RequestDrill.With("schedule", s.Name)).Advise(m.Advice...).Advice
+	}
+	return m
 }
 
 // overdueAt returns the deadline for the schedule's next verified backup, and the message to report after it. Changing
@@ -177,7 +188,7 @@ func Of(backups []summary.Backup, sources []Source, cluster summary.Cluster, now
 		h.Message = message.New(describeLastVerified(verified)).Note(describeWaitingBackup(backups)).Join(describeIdleSchedules(sources).AsNote())
 		if i := slices.IndexFunc(sources, func(s Source) bool { return !s.DrillFailure.IsEmpty() }); i >= 0 {
 			h.State = DrillFailed
-			h.Message = message.Newf("The last drill of EtcdBackupSchedule %q failed", sources[i].Name).Join(sources[i].DrillFailure).Join(h.Message.AsNote())
+			h.Message = sources[i].describeDrillFailure(verified).Join(h.Message.AsNote())
 		}
 	}
 	return h.withWarnings(sources).withFormerLineages(sources)
@@ -333,5 +344,5 @@ func describeLastVerified(b summary.Backup) string {
 
 // DescribeUnreadable returns the warning about backups whose private key is not in the store's Secret.
 func DescribeUnreadable(count int, secret string) message.Message {
-	return message.Newf("The store's Secret lacks the private key of %d of the backups", count).Advise(advice.AddFormerIdentities.With("secret", secret))
+	return message.Newf("The store's Secret lacks the private key of %d of the backups", count).Advise(advice.AddFormerIdentities.With("keys", secret))
 }

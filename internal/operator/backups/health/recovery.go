@@ -31,7 +31,7 @@ type Recovery struct {
 // WithRecovery returns the health of a cluster that is expected to come back from its manifest alone.
 func (h Health) WithRecovery(r Recovery, cluster summary.Cluster) Health {
 	var cause message.Message
-	useOwnStore := r.adviseOwnStore()
+	effect, useOwnStore := "After a disaster, spec.bootstrap would not restore the newest backup", r.adviseOwnStore()
 	switch {
 	case !cluster.Formed, r.NamesOneBackup && h.LastVerifiedName == "":
 		return h
@@ -42,6 +42,9 @@ func (h Health) WithRecovery(r Recovery, cluster summary.Cluster) Health {
 	case r.ReadOnly:
 		cause = message.Newf("It reads EtcdBackupStore %q, which is read-only", r.Store).Advise(useOwnStore, advice.ApplyBackupSchedule.If(r.OwnStore == ""))
 	case !r.Scheduled:
+		if r.HasBackup && r.OwnStore == "" {
+			effect = "After a disaster, spec.bootstrap would restore data that gets ever older"
+		}
 		cause = message.Newf("It reads EtcdBackupStore %q, and no active EtcdBackupSchedule of this cluster writes there", r.Store).Advise(useOwnStore,
 			advice.ResumeSchedule.With("schedule", r.SuspendedSchedule).If(r.SuspendedSchedule != ""),
 			advice.ApplyBackupSchedule.If(r.OwnStore+r.SuspendedSchedule == ""))
@@ -59,8 +62,7 @@ func (h Health) WithRecovery(r Recovery, cluster summary.Cluster) Health {
 		h.Message = h.Message.Note(fmt.Sprintf("spec.bootstrap would restore the newest backup in EtcdBackupStore %q", r.Store))
 		return h
 	}
-	return h.withProblem(RecoveryBroken, message.New("After a disaster, spec.bootstrap would not restore the newest backup").
-		Join(cause).Advise(advice.DeclareCopy.If(r.NamesOtherData || r.ReadOnly)))
+	return h.withProblem(RecoveryBroken, message.New(effect).Join(cause).Advise(advice.DeclareCopy.If(r.NamesOtherData || r.ReadOnly)))
 }
 
 // adviseOwnStore returns how to point the bootstrap to the backups that the cluster makes, or no advice.

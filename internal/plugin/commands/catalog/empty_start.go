@@ -14,10 +14,8 @@ import (
 
 // predictWithoutBackup returns what the bootstrap of a cluster would do in a store that has no backup of it, as the end of a sentence.
 func predictWithoutBackup(ctx context.Context, jobs *storejob.Jobs, s storejob.Settings, c *v1alpha1.EtcdCluster, timeout time.Duration) (string, error) {
-	switch policy := c.Spec.Bootstrap.IfNoBackup; {
-	case !policy.AllowsEmptyStart():
-		return "would find no backup, and stop.", nil
-	case policy == v1alpha1.NoBackupStartEmptyWithoutAsking:
+	policy := c.Spec.Bootstrap.IfNoBackup
+	if policy == v1alpha1.NoBackupStartEmptyWithoutAsking {
 		return "would find no backup, and start empty.", nil
 	}
 
@@ -32,8 +30,13 @@ func predictWithoutBackup(ctx context.Context, jobs *storejob.Jobs, s storejob.S
 		return "", err
 	case len(found.Orphans) > 0:
 		next := backuppod.AdviseOnOrphan(c, found.Orphans[0]).In(advice.Scope{Namespace: c.Namespace, Cluster: c.Name})
-		return fmt.Sprintf("would wait for a choice, because the store has backups with this name whose cluster does not exist: %s. %s "+
-			"An operator that may not read other namespaces would start empty instead.", found.Describe(), next.Text), nil
+		cure := fmt.Sprintf("store has backups with this name whose cluster does not exist: %s. %s", found.Describe(), next.Text)
+		if !policy.AllowsEmptyStart() {
+			return "would find no backup, and stop. The " + cure, nil
+		}
+		return "would wait for a choice, because the " + cure + " An operator that may not read other namespaces would start empty instead.", nil
+	case !policy.AllowsEmptyStart():
+		return "would find no backup, and stop.", nil
 	case found.WasForbidden:
 		return "may wait for a choice. The store has backups with this name in a namespace that you may not read. " +
 			"It would start empty only if their cluster may still exist.", nil
