@@ -25,6 +25,7 @@ type RecoveryPoint struct {
 	Archive ArchiveCoverage `json:"archive"`
 
 	// How often new writes are archived. Set only while `archive` is Current.
+	// +kubebuilder:validation:XValidation:rule=`isDuration(self)`,message="must be a duration, such as 5s"
 	// +optional
 	ArchiveInterval *Duration `json:"archiveInterval,omitempty"`
 

@@ -4794,6 +4794,9 @@ spec:
                     maxLength: 22
                     pattern: ^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
                     type: string
+                    x-kubernetes-validations:
+                    - message: must be a duration, such as 5s
+                      rule: (self != '' && self.matches('^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$'))
                   backup:
                     description: Name of the newest verified EtcdBackup. Not set before
                       the first one.
