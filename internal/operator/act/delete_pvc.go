@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -69,8 +70,8 @@ func (a *Actor) deletePVC(ctx context.Context, pvc *corev1.PersistentVolumeClaim
 
 	if hasData && !isAllowed {
 		err := a.annotatePVC(ctx, pvc, func(annotations map[string]string) { annotations[v1alpha1.AnnotationAllowDeletion] = allowIfUnchanged })
-		// Another policy may deny all updates of the PVC. A cluster with a quorum can still replace its member.
-		if client.IgnoreNotFound(err) != nil && !admission.IsDenial(err) {
+		// A policy or a LimitRange may refuse all updates of the PVC. A cluster with a quorum can still replace its member.
+		if isRefused := admission.IsDenial(err) || apierrors.IsForbidden(err); client.IgnoreNotFound(err) != nil && !isRefused {
 			return err
 		}
 	}
