@@ -12,7 +12,7 @@ shift
 mkdir -p "$bin/.stamps"
 bin=$(cd "$bin" && pwd)
 
-kubernetes_version=v1.37.2
+kubernetes_version=v1.37.3
 export CGO_ENABLED=0 GOWORK=off
 
 command -v go >/dev/null || {

@@ -1,6 +1,6 @@
 module github.com/quorate/quorate/hack/krew/tool
 
-go 1.26.0
+go 1.27.0
 
 tool sigs.k8s.io/krew/cmd/krew
 
