@@ -4,7 +4,7 @@
 #   docker build --target backup .
 #   docker build --target explorer .
 # `make docker-images` builds all; `make images` builds the same without Docker.
-ARG GO_VERSION=1.26
+ARG GO_VERSION=1.27
 
 FROM --platform=$BUILDPLATFORM golang:${GO_VERSION} AS source
 WORKDIR /src

@@ -17,7 +17,10 @@ jobs:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with:
         persist-credentials: false
-    # Node.js is on the runner. The variable DOCS_BASE is needed only for a custom domain.
+    - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
+      with:
+        node-version: 26
+    # The variable DOCS_BASE is needed only for a custom domain.
     - run: make site REPOSITORY="$GITHUB_REPOSITORY"
       env:
         DOCS_BASE: ${{ vars.DOCS_BASE }}

@@ -16,7 +16,7 @@ kubernetes_version=v1.37.3
 export CGO_ENABLED=0 GOWORK=off
 
 command -v go >/dev/null || {
-  echo "cluster: Go is missing; install Go 1.26 or newer (https://go.dev/dl)" >&2
+  echo "cluster: Go is missing; install Go 1.27 or newer (https://go.dev/dl)" >&2
   exit 1
 }
 

@@ -1,4 +1,4 @@
-# The documentation site. VitePress builds it from docs/, with the configuration in hack/docs. It requires Node.js 20 or later.
+# The documentation site. VitePress builds it from docs/, with the configuration in hack/docs.
 
 # The URL path under which the site is served, such as /quorate/. If it is empty, make docs takes /, and make site the path of GitHub Pages.
 DOCS_BASE ?=
@@ -22,7 +22,6 @@ site: ## Build the documentation site into dist/docs for GitHub Pages: REPOSITOR
 docs-serve: docs ## Build the documentation site and preview it; DOCS_PORT=4173
 	@$(vitepress) preview --port $(DOCS_PORT)
 
-$(docs_modules): hack/docs/package.json hack/docs/package-lock.json
-	@command -v npm >/dev/null || { echo "the documentation site requires Node.js 20 or later, with npm" >&2; exit 1; }
+$(docs_modules): hack/docs/package.json hack/docs/package-lock.json | require-node
 	@cd hack/docs && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error >/dev/null
 	@touch $@

@@ -121,9 +121,17 @@ dist/weed: FORCE
 dist/fake-gcs-server: FORCE
 	$(call images_build,github.com/fsouza/fake-gcs-server,,hack/tools)
 
+NODE_VERSION := 26
+
+.PHONY: require-node
+require-node:
+	@found=$$(node --version 2>/dev/null); major=$${found%%.*}; major=$${major#v}; \
+	if [ "$${major:-0}" -lt $(NODE_VERSION) ] || ! command -v npm >/dev/null; then \
+		echo "This needs Node.js $(NODE_VERSION) or later with npm, and PATH has $${found:-none}. Install it from https://nodejs.org." >&2; exit 1; \
+	fi
+
 # The lock file is the target, and is marked as up to date only after npm has installed the packages.
-dist/azurite/package-lock.json dist/etcd3/package-lock.json dist/json2ts/package-lock.json: dist/%/package-lock.json: hack/tools/%/package.json hack/tools/%/package-lock.json
-	@GOWORK=off go -C hack/cluster run ./cmd/machine -node
+dist/azurite/package-lock.json dist/etcd3/package-lock.json dist/json2ts/package-lock.json: dist/%/package-lock.json: hack/tools/%/package.json hack/tools/%/package-lock.json | require-node
 	@mkdir -p $(@D)
 	@cp $^ $(@D)/
 	@touch -d @0 $@

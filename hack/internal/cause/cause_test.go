@@ -16,7 +16,7 @@ func TestOutputScanner(t *testing.T) {
 		`go: example.com/a@v1: reading https://proxy.golang.org/example.com/a/@v/v1.zip: 503 Service Unavailable`:                       "A download failed.",
 		`go: example.com/a@v1: verifying module: Get "https://sum.golang.org/lookup/example.com/a@v1": EOF`:                             "A download failed.",
 		`go: example.com/a@v9: reading https://proxy.golang.org/example.com/a/@v/v9.info: 404 Not Found`:                                "",
-		"go: go.mod requires go >= 1.26.0 (running go 1.22.1; GOTOOLCHAIN=local)":                                                       "Go is too old.",
+		"go: go.mod requires go >= 1.27.0 (running go 1.22.1; GOTOOLCHAIN=local)":                                                       "Go is too old.",
 		"./main.go:3:1: syntax error: non-declaration statement outside function body":                                                  "",
 		"    backup_test.go:12: write /data/member/snap/db: no space left on device":                                                    "",
 		`    dial_test.go:9: Get "https://10.0.0.1:2382/report": dial tcp 10.0.0.1:2382: connect: connection refused`:                   "",

@@ -3,7 +3,6 @@
 //
 //	machine STATE        check the host for a cluster in this state directory
 //	machine -browser     only install Chromium, for the tests of the explorer's page
-//	machine -node        only install Node.js and npm, for building that page
 //	machine -prometheus  only install Prometheus, for the tests of the alerts and the dashboard
 //	machine -patroni     only install PostgreSQL, Patroni and a Python client of etcd, for the client tests
 //	machine -filesystems only install the tools for XFS and ext4, for the tests of power cuts
@@ -33,8 +32,6 @@ func run(ctx context.Context, arg string) error {
 	switch arg {
 	case "-browser":
 		return host.InstallBrowser(ctx, os.Stdout)
-	case "-node":
-		return host.InstallNode(ctx, os.Stdout)
 	case "-prometheus":
 		return host.InstallPrometheus(ctx, os.Stdout)
 	case "-patroni":

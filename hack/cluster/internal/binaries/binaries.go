@@ -26,7 +26,7 @@ type Release struct {
 
 // Releases are the releases that can be installed. "oldest" is the oldest minor version that Quorate supports.
 var Releases = map[string]Release{
-	"default": {Conda: "1.34.3", Official: "1.37.2", AnyVersion: true},
+	"default": {Conda: "1.34.3", Official: "1.37.3", AnyVersion: true},
 	"oldest":  {Conda: "1.31.4", Official: "1.31.4"},
 }
 

@@ -18,14 +18,6 @@ func InstallBrowser(ctx context.Context, out io.Writer) error {
 	return installPackages(ctx, out, []string{"chromium"})
 }
 
-// InstallNode installs Node.js and npm if they are missing. They check and bundle the explorer's page.
-func InstallNode(ctx context.Context, out io.Writer) error {
-	if _, err := exec.LookPath("npm"); err == nil {
-		return nil
-	}
-	return installPackages(ctx, out, []string{"nodejs", "npm"})
-}
-
 // InstallPrometheus installs Prometheus and promtool if they are missing. The tests of the alerts and the dashboard
 // need them.
 func InstallPrometheus(ctx context.Context, out io.Writer) error {
