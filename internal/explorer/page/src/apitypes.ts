@@ -480,7 +480,7 @@ export interface KeyspaceWriters {
   problems?: string[];
 }
 /**
- * This interface was referenced by `undefined`'s JSON-Schema definition
+ * This interface was referenced by `KeyspaceWriters`'s JSON-Schema definition
  * via the `patternProperty` "^[0-9]+$".
  */
 export interface HistoryWriter {

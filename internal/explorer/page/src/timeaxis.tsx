@@ -66,7 +66,7 @@ async function findMomentOfBin(target: Target, prefix: Key, bin: TimeBin, signal
   if (!deletes) return after;
 
   let changes: Change[] = [];
-  for (let revision = last; revision > after; ) {
+  for (let revision = last; revision > after;) {
     const start = revision;
     for await (const line of streamLines<QueryChanges>(
       targetPath(target.id, 'archive/changes'),

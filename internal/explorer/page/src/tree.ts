@@ -215,7 +215,7 @@ export class Tree {
   // reveal opens the ancestors of a key or folder and returns its row. If the row does not exist, it returns the
   // next one.
   async reveal(destination: Row): Promise<Row | undefined> {
-    for (let prefix = ''; ; ) {
+    for (let prefix = ''; ;) {
       const row = await this.findRow(prefix, childToward(prefix, destination.path));
       if (
         !row?.folder ||
@@ -263,7 +263,7 @@ export class Tree {
   // applyChange updates the tree with a watch event, and highlights the affected row.
   applyChange(change: { key: Key; deleted: boolean }) {
     const { key, deleted } = change;
-    for (let prefix = ''; ; ) {
+    for (let prefix = ''; ;) {
       const level = this.levels.get(prefix);
       const child = childToward(prefix, key);
       if (!level) return;
