@@ -10,8 +10,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/lib/bounds"
@@ -52,7 +52,7 @@ func New(config server.Config, log *zap.Logger, level zap.AtomicLevel) (*Member,
 		return nil, fmt.Errorf("configure the member: %w", err)
 	}
 	m := &Member{
-		startID: uuid.NewString(), logLevel: level, isRestartFaster: (*server.Server).IsRestartFaster,
+		startID: uuid.New().String(), logLevel: level, isRestartFaster: (*server.Server).IsRestartFaster,
 		tasks:     make(chan func() error),
 		pings:     make(chan struct{}),
 		exited:    make(chan error, 1),

@@ -11,8 +11,7 @@ import (
 	"net/http"
 	"strconv"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/pki"
@@ -45,7 +44,7 @@ type process struct {
 }
 
 func newVolume() memberapi.Volume {
-	return memberapi.Volume{ID: uuid.NewString(), Contents: memberapi.ContentsEmpty}
+	return memberapi.Volume{ID: uuid.New().String(), Contents: memberapi.ContentsEmpty}
 }
 
 // id returns the member ID on the volume, or zero.

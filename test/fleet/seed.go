@@ -5,8 +5,8 @@ import (
 	"errors"
 	"slices"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	corev1 "k8s.io/api/core/v1"
 	quantity "k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -93,7 +93,7 @@ func (c *Cluster) bootstrap(object *v1alpha1.EtcdCluster) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	origin := timeline.Origin{Request: timeline.Request{Kind: v1alpha1.KindEtcdCluster, Name: object.Name, UID: string(object.UID)}}
-	request := memberapi.AuthorizeRequest{Token: uuid.NewString(), Origin: origin}
+	request := memberapi.AuthorizeRequest{Token: uuid.New().String(), Origin: origin}
 	record := &v1alpha1.BootstrapRecord{Token: request.Token, Origin: resource.OriginToAPI(origin)}
 	for _, m := range c.members {
 		request.Members = append(request.Members, memberapi.Peer{Name: m.name, PeerURL: names.PeerURL(object, etcd.PodName(m.name))})

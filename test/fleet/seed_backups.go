@@ -6,8 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -88,7 +88,7 @@ func (c *Cluster) seedBackup(ctx context.Context, s *v1alpha1.EtcdBackupSchedule
 		Revision: 1, HashKV: &v1alpha1.BackupHashKV{Revision: 1, Hash: 1}, ConfirmedBy: cluster.Status.Leader, Verified: b.Spec.Verification,
 		ClusterID: cluster.Status.ClusterID, Timeline: cluster.Status.Timeline, EtcdVersion: Version, Operator: cluster.Status.Operator,
 		ScheduleName: s.Name, StoreName: store.Name, StoreURL: store.Spec.URL,
-		Record: v1alpha1.BackupRecord{JobUID: uuid.NewString(), JobDefaults: resource.JobDefaultsToRecord(cluster)},
+		Record: v1alpha1.BackupRecord{JobUID: uuid.New().String(), JobDefaults: resource.JobDefaultsToRecord(cluster)},
 	}
 	complete := metav1.Condition{
 		Type: v1alpha1.ConditionComplete, Status: metav1.ConditionTrue, Reason: string(reason.Complete), ObservedGeneration: b.Generation,

@@ -9,8 +9,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"go.etcd.io/etcd/client/pkg/v3/transport"
 	"go.uber.org/zap"
 
@@ -92,7 +92,7 @@ func authorizeFork(config server.Config, record volume.Record, database string) 
 	if err != nil {
 		return memberapi.Authorization{}, err
 	}
-	authorization, err := volume.DeriveIdentity(config.Name, uuid.NewString(), []memberapi.Peer{{Name: config.Name, PeerURL: config.PeerURL}})
+	authorization, err := volume.DeriveIdentity(config.Name, uuid.New().String(), []memberapi.Peer{{Name: config.Name, PeerURL: config.PeerURL}})
 	if err != nil {
 		return memberapi.Authorization{}, err
 	}

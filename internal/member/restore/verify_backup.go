@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"syscall"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
 
@@ -112,7 +112,7 @@ var loopback = url.URL{Scheme: "http", Host: "127.0.0.1:0"}
 var verifyPeer = memberapi.Peer{Name: "prove", PeerURL: loopback.String()}
 
 func (v Verifier) restore(l volume.Layout, log *zap.Logger) error {
-	authorization, err := volume.DeriveIdentity(verifyPeer.Name, uuid.NewString(), []memberapi.Peer{verifyPeer})
+	authorization, err := volume.DeriveIdentity(verifyPeer.Name, uuid.New().String(), []memberapi.Peer{verifyPeer})
 	if err != nil {
 		return err
 	}

@@ -4,8 +4,7 @@ import (
 	"context"
 	"sync"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
@@ -26,7 +25,7 @@ type startGate struct {
 }
 
 func newStartGate() *startGate {
-	return &startGate{opened: make(chan struct{}), state: memberapi.ColdStart{ID: uuid.NewString()}}
+	return &startGate{opened: make(chan struct{}), state: memberapi.ColdStart{ID: uuid.New().String()}}
 }
 
 // isOpen is true for nil.

@@ -6,8 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -132,7 +131,7 @@ func (l Layout) UpdateRecord(d Disk, loss memberapi.Reason) (Record, error) {
 	}
 	next := d.Record
 	if d.ID == "" || d.isBlank() && d.Owner != d.Host {
-		next = Record{ID: uuid.NewString(), Owner: d.Host}
+		next = Record{ID: uuid.New().String(), Owner: d.Host}
 	}
 	if d.isBlank() {
 		next.countEmptyStart(CurrentUptime())

@@ -6,8 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -39,7 +38,7 @@ func (a *Actor) beginBootstrap(ctx context.Context, s *Scope, step action.BeginB
 	}
 	origin := a.originOf(step.Timeline)
 	origin.Request = cmp.Or(origin.Request, timeline.Request{Kind: v1alpha1.KindEtcdCluster, Name: s.Cluster.Name, UID: string(s.Cluster.UID)})
-	return a.recordBootstrap(ctx, s, step, newBootstrapRecord(uuid.NewString(), step.Members, step.Restore, origin))
+	return a.recordBootstrap(ctx, s, step, newBootstrapRecord(uuid.New().String(), step.Members, step.Restore, origin))
 }
 
 // resumeBootstrap records an existing bootstrap again, if all of its volumes still store its token.
