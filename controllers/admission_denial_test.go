@@ -39,7 +39,7 @@ func (f *clusterFixture) requireTeamLabel(resource string, operation admissionv1
 		PolicyName: name.Name, ValidationActions: []admissionv1.ValidationAction{admissionv1.Deny},
 	}})
 	eventually(f.t, time.Minute, func() error {
-		probe := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "probe"}}
+		probe := &corev1.ConfigMap{Namespace: f.cluster.Namespace, Name: "probe"}
 		if apiServer.Create(f.t.Context(), probe, client.DryRunAll) == nil {
 			return errors.New("the policy has no effect yet")
 		}
@@ -100,7 +100,7 @@ func TestStatefulSetThatCannotReturn(t *testing.T) {
 	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.CommonMetadata.Labels = map[string]string{"owner": "a"} })
 	f.wantStalled(string(reason.Forbidden), "cannot be recreated", teamRequired)
 
-	restore := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}}
+	restore := &v1alpha1.EtcdRestore{Namespace: f.cluster.Namespace, Name: "back"}
 	restore.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, Backup: &v1alpha1.BackupSelector{BackupName: "good"}}
 	restore.Spec.ReplacesClusterID = clusterID.String()
 	create(t, restore)

@@ -91,7 +91,7 @@ func installMutation(t *testing.T, c *v1alpha1.EtcdCluster, resource string, mut
 		return admission.Patched("", patch...)
 	})})
 	t.Cleanup(server.Close)
-	configuration := &admissionv1.MutatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: c.Namespace + "-" + resource}}
+	configuration := &admissionv1.MutatingWebhookConfiguration{Name: c.Namespace + "-" + resource}
 	configuration.Webhooks = []admissionv1.MutatingWebhook{{
 		Name: "policy.example.com", AdmissionReviewVersions: []string{"v1"}, SideEffects: new(admissionv1.SideEffectClassNone),
 		ClientConfig: admissionv1.WebhookClientConfig{
@@ -106,7 +106,7 @@ func installMutation(t *testing.T, c *v1alpha1.EtcdCluster, resource string, mut
 	create(t, configuration)
 	awaitLabel := func(want string) {
 		eventually(t, time.Minute, func() error {
-			probe := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "probe", Labels: map[string]string{resource: ""}}}
+			probe := &corev1.ConfigMap{Namespace: c.Namespace, Name: "probe", Labels: map[string]string{resource: ""}}
 			if err := apiServer.Create(t.Context(), probe, client.DryRunAll); err != nil || probe.Labels[resource] == want {
 				return err
 			}

@@ -242,7 +242,7 @@ func TestArchiveExpiry(t *testing.T) {
 		remove(t, job, client.PropagationPolicy(metav1.DeletePropagationBackground))
 	}
 	wantExpiry(true)
-	restore := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "back"}, Spec: v1alpha1.EtcdRestoreSpec{
+	restore := &v1alpha1.EtcdRestore{Namespace: s.cluster.Namespace, Name: "back", Spec: v1alpha1.EtcdRestoreSpec{
 		ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, Backup: &v1alpha1.BackupSelector{Revision: 7}, ReplacesClusterID: clusterID.String(),
 	}}
 	create(t, restore)

@@ -267,7 +267,7 @@ func TestProvisionerSecret(t *testing.T) {
 	t.Parallel()
 	const id, key = "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"
 	f := newClusterWithStore(t, 1)
-	create(t, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "default"}})
+	create(t, &corev1.ServiceAccount{Namespace: f.cluster.Namespace, Name: "default"})
 	var b *backupFixture
 	for _, c := range []struct {
 		name           string

@@ -84,10 +84,10 @@ func TestStorePVCDeleted(t *testing.T) {
 	t.Parallel()
 	s := newScheduleFixture(t, nil)
 	s.recreateStore("volume://backups/etcd")
-	pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "backups"}, Spec: s.getPVC(0).Spec}
+	pvc := &corev1.PersistentVolumeClaim{Namespace: s.cluster.Namespace, Name: "backups", Spec: s.getPVC(0).Spec}
 	pvc.Spec.VolumeName, pvc.Finalizers = s.cluster.Namespace, []string{"kubernetes.io/pvc-protection"}
 	create(t, pvc)
-	pv := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: pvc.Spec.VolumeName}, Spec: corev1.PersistentVolumeSpec{
+	pv := &corev1.PersistentVolume{Name: pvc.Spec.VolumeName, Spec: corev1.PersistentVolumeSpec{
 		Capacity: pvc.Spec.Resources.Requests, AccessModes: pvc.Spec.AccessModes, PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimDelete,
 		PersistentVolumeSource: corev1.PersistentVolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: "/tmp/backups"}},
 	}}

@@ -21,9 +21,9 @@ func TestCacheBudgetIsShared(t *testing.T) {
 	budget := NewCacheBudget()
 	transform := budget.wrapTransform(func(o any) (any, error) { return o, nil })
 	addBackup := func(namespace string, i, size int) *v1alpha1.EtcdBackup {
-		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{
+		b := &v1alpha1.EtcdBackup{
 			Namespace: namespace, Name: fmt.Sprint(i), UID: types.UID(fmt.Sprint(namespace, i)), CreationTimestamp: metav1.Now(),
-		}}
+		}
 		b.Spec.ClusterName = fmt.Sprintf("%0*d", size, i)
 		cached, err := transform(b)
 		if err != nil {
@@ -68,7 +68,7 @@ func TestCacheBudgetIsShared(t *testing.T) {
 func TestCacheBudgetForSmallObjects(t *testing.T) {
 	budget := NewCacheBudget()
 	podID := func(namespace string, i int) objectID {
-		return objectIDOf(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: fmt.Sprint(i)}})
+		return objectIDOf(&corev1.Pod{Namespace: namespace, Name: fmt.Sprint(i)})
 	}
 	for _, hostile := range []string{"a", "b", "c", "d", "e", "f"} {
 		for i := range budget.maxBytes / smallObjectBytes {
@@ -89,7 +89,7 @@ func TestCacheBudgetForSmallObjects(t *testing.T) {
 func TestCacheTransformIsIdempotent(t *testing.T) {
 	budget := NewCacheBudget()
 	transform := budget.wrapTransform(toolscache.TransformFunc(func(o any) (any, error) { return o, nil }))
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "a", Name: "p", CreationTimestamp: metav1.NewTime(time.Now())}}
+	pod := &corev1.Pod{Namespace: "a", Name: "p", CreationTimestamp: metav1.NewTime(time.Now())}
 	pod.Spec.Hostname = string(make([]byte, maxObjectBytes+1))
 	firstResult, _ := transform(pod)
 	secondResult, _ := transform(firstResult)
@@ -104,7 +104,7 @@ func TestCacheBudgetOfManyNamespaces(t *testing.T) {
 	countAdmitted := func(memoryLimit int64) (admitted int) {
 		budget := NewCacheBudgetFor(memoryLimit)
 		addPod := func(namespace, name int) bool {
-			return budget.tryReserve(objectIDOf(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: fmt.Sprint(namespace), Name: fmt.Sprint(name)}}), 2000)
+			return budget.tryReserve(objectIDOf(&corev1.Pod{Namespace: fmt.Sprint(namespace), Name: fmt.Sprint(name)}), 2000)
 		}
 		for namespace := range 1000 {
 			for name := range 15 {

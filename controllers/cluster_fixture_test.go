@@ -85,11 +85,9 @@ func newMemberPod(t *testing.T, c *v1alpha1.EtcdCluster, n int) *corev1.Pod {
 	t.Helper()
 	sts := getAs[appsv1.StatefulSet](t, client.ObjectKeyFromObject(c))
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: c.Namespace, Name: string(names.Pod(c.Name, n)), Labels: sts.Spec.Template.Labels, Annotations: sts.Spec.Template.Annotations,
-			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(sts, appsv1.SchemeGroupVersion.WithKind("StatefulSet"))},
-		},
-		Spec: sts.Spec.Template.Spec,
+		Namespace: c.Namespace, Name: string(names.Pod(c.Name, n)), Labels: sts.Spec.Template.Labels, Annotations: sts.Spec.Template.Annotations,
+		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(sts, appsv1.SchemeGroupVersion.WithKind("StatefulSet"))},
+		Spec:            sts.Spec.Template.Spec,
 	}
 	pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{
 		Name: sts.Spec.VolumeClaimTemplates[0].Name, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}},
@@ -164,11 +162,9 @@ func (f *clusterFixture) addPVC(n int, annotations map[string]string) *corev1.Pe
 	sts := getAs[appsv1.StatefulSet](f.t, client.ObjectKeyFromObject(f.cluster))
 	template := sts.Spec.VolumeClaimTemplates[0]
 	pvc := &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: f.cluster.Namespace, Name: builders.PVCName(1, names.Pod("demo", n)), Labels: template.Labels,
-			Annotations: labels.Merge(template.Annotations, annotations),
-		},
-		Spec: template.Spec,
+		Namespace: f.cluster.Namespace, Name: builders.PVCName(1, names.Pod("demo", n)), Labels: template.Labels,
+		Annotations: labels.Merge(template.Annotations, annotations),
+		Spec:        template.Spec,
 	}
 	create(f.t, pvc)
 	return pvc

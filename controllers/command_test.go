@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -124,8 +123,8 @@ func createCommandTargets(t *testing.T, spec string) *v1alpha1.EtcdCluster {
 	c.Status.ClusterID = clusterID.String()
 	updateStatus(t, c)
 	create(t, &v1alpha1.EtcdRestore{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "back"},
-		Spec:       v1alpha1.EtcdRestoreSpec{ClusterName: c.Name, Source: v1alpha1.RestoreSourceSurvivor},
+		Namespace: c.Namespace, Name: "back",
+		Spec: v1alpha1.EtcdRestoreSpec{ClusterName: c.Name, Source: v1alpha1.RestoreSourceSurvivor},
 	})
 	return c
 }

@@ -73,7 +73,7 @@ func TestBackupLimit(t *testing.T) {
 	first := newBackupFixture(t, nil)
 	first.createStoreSecret()
 	another := func(name string) *backupFixture {
-		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: first.cluster.Namespace, Name: name}, Spec: first.backup.Spec}
+		b := &v1alpha1.EtcdBackup{Namespace: first.cluster.Namespace, Name: name, Spec: first.backup.Spec}
 		create(t, b)
 		return &backupFixture{first.clusterFixture, first.controller, b}
 	}
@@ -101,7 +101,7 @@ func TestBackupLimit(t *testing.T) {
 	want(third, "Queued")
 	want(second, "Running")
 
-	create(t, &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: first.cluster.Namespace, Name: "back"}, Spec: v1alpha1.EtcdRestoreSpec{
+	create(t, &v1alpha1.EtcdRestore{Namespace: first.cluster.Namespace, Name: "back", Spec: v1alpha1.EtcdRestoreSpec{
 		ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, Backup: &v1alpha1.BackupSelector{BackupName: "nightly"},
 	}})
 	want(third, "Running")

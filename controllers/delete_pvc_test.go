@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -117,7 +116,7 @@ func (f *clusterFixture) recreate(o client.Object) {
 func TestForceDeletePod(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 1, nil)
-	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: f.getPod(0).Spec.NodeName}}
+	node := &corev1.Node{Name: f.getPod(0).Spec.NodeName}
 	create(t, node)
 	f.wantRejected(action.ForceDeletePod{Name: "demo-0"}, "exists")
 	f.wantNotDeleted(0)
@@ -153,7 +152,7 @@ func TestDeleteOnlyEmptyPVCs(t *testing.T) {
 
 	f.agents[3].updateReport(func(r *memberapi.Report) { r.Volume.Contents = memberapi.ContentsEmpty })
 	f.mustRunAction(deletion)
-	for _, o := range []client.Object{pvc, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "demo-3"}}} {
+	for _, o := range []client.Object{pvc, &corev1.Pod{Namespace: f.cluster.Namespace, Name: "demo-3"}} {
 		if err := apiServer.Get(t.Context(), client.ObjectKeyFromObject(o), o); err == nil && o.GetDeletionTimestamp() == nil {
 			t.Errorf("%s was not deleted", o.GetName())
 		}

@@ -97,9 +97,9 @@ func TestStoreProbeRunsAsItsUser(t *testing.T) {
 	f.updateCluster(setStore)
 	f.wantStoreReady(metav1.ConditionFalse, "SecretInvalid", `no ServiceAccount "cloud"`)
 	wantNotFound[batchv1.Job](t, f.probeJobKey())
-	create(t, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{
+	create(t, &corev1.ServiceAccount{
 		Namespace: f.cluster.Namespace, Name: "cloud", Annotations: map[string]string{v1alpha1.AnnotationBackups: "true"},
-	}})
+	})
 	wantPod := func(user, role string) {
 		t.Helper()
 		f.wantStoreReady(metav1.ConditionUnknown, "Checking", user)
@@ -133,7 +133,7 @@ func TestUsersWaitForTheirStore(t *testing.T) {
 	t.Parallel()
 	const message = `no EtcdBackupStore "main"`
 	s := newScheduleFixture(t, nil)
-	manual := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "manual"}}
+	manual := &v1alpha1.EtcdBackup{Namespace: s.cluster.Namespace, Name: "manual"}
 	manual.Spec.ClusterName = s.cluster.Name
 	create(t, manual)
 	b := s.backupFixtureFor(manual.Name)

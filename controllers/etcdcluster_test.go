@@ -76,7 +76,7 @@ func TestDriftIsRepaired(t *testing.T) {
 	sts.Spec.Template.Spec.NodeSelector = map[string]string{"nobody": "asked"}
 	sts.Spec.Template.Spec.Containers = append(sts.Spec.Template.Spec.Containers, corev1.Container{Name: "proxy", Image: "missing"})
 	update(t, sts)
-	remove(t, &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "demo"}})
+	remove(t, &networkingv1.NetworkPolicy{Namespace: c.Namespace, Name: "demo"})
 
 	o.settle(t, c)
 	get(t, keyIn(c, "demo-client"), service)
@@ -126,9 +126,9 @@ func TestRemovedFieldIsCleared(t *testing.T) {
 func TestNameTaken(t *testing.T) {
 	t.Parallel()
 	for _, existing := range []client.Object{
-		&corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "demo-client"}, Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}}},
-		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-client-ca"}, StringData: map[string]string{"mine": "yes"}},
-		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-client-tls"}},
+		&corev1.Service{Name: "demo-client", Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}}},
+		&corev1.Secret{Name: "demo-client-ca", StringData: map[string]string{"mine": "yes"}},
+		&corev1.Secret{Name: "demo-client-tls"},
 	} {
 		t.Run(existing.GetName(), func(t *testing.T) {
 			c := createCluster(t, nil)
@@ -237,10 +237,8 @@ func TestCAIsNeverRecreated(t *testing.T) {
 	t.Parallel()
 	c := createCluster(t, nil)
 	pvc := &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: c.Namespace, Name: "data-demo-0", Labels: builders.Labels("demo"),
-			Annotations: map[string]string{v1alpha1.AnnotationFormed: "abc"},
-		},
+		Namespace: c.Namespace, Name: "data-demo-0", Labels: builders.Labels("demo"),
+		Annotations: map[string]string{v1alpha1.AnnotationFormed: "abc"},
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 			Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: c.Spec.Storage.Size}},

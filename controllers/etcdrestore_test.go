@@ -35,7 +35,7 @@ func (f *clusterFixture) wantRestoreCondition(r *v1alpha1.EtcdRestore, reason, s
 func TestRestoreStatus(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
-	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}}
+	r := &v1alpha1.EtcdRestore{Namespace: f.cluster.Namespace, Name: "back"}
 	r.Spec.ClusterName, r.Spec.Source = "nobody", v1alpha1.RestoreSourceBackup
 	r.Spec.Backup = &v1alpha1.BackupSelector{BackupName: "first"}
 	r.Spec.ReplacesClusterID = clusterID.String()
@@ -84,7 +84,7 @@ func TestRestoreStatus(t *testing.T) {
 		t.Errorf("the EtcdBackup identifies the data, but the condition is %+v", c)
 	}
 
-	fromStore := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "from-store"}}
+	fromStore := &v1alpha1.EtcdRestore{Namespace: f.cluster.Namespace, Name: "from-store"}
 	fromStore.Spec.ClusterName, fromStore.Spec.Source = "demo", v1alpha1.RestoreSourceBackup
 	fromStore.Spec.Backup = &v1alpha1.BackupSelector{}
 	create(t, fromStore)
@@ -99,19 +99,19 @@ func TestRestoreStatus(t *testing.T) {
 func TestRestoreChecksCapacity(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
-	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "limits"}}
+	quota := &corev1.ResourceQuota{Namespace: f.cluster.Namespace, Name: "limits"}
 	quota.Spec.Hard = corev1.ResourceList{corev1.ResourcePersistentVolumeClaims: resource.MustParse("5")}
 	create(t, quota)
 	quota.Status = corev1.ResourceQuotaStatus{Hard: quota.Spec.Hard, Used: corev1.ResourceList{corev1.ResourcePersistentVolumeClaims: resource.MustParse("3")}}
 	updateStatus(t, quota)
-	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "first"}}
+	b := &v1alpha1.EtcdBackup{Namespace: f.cluster.Namespace, Name: "first"}
 	b.Spec.ClusterName, b.Spec.StoreName = "demo", f.createStore(mainStore, "volume://backups").Name
 	create(t, b)
 	b.Status.Conditions = []metav1.Condition{
 		{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionTrue, Reason: "Complete", LastTransitionTime: metav1.Now()},
 	}
 	updateStatus(t, b)
-	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}}
+	r := &v1alpha1.EtcdRestore{Namespace: f.cluster.Namespace, Name: "back"}
 	r.Spec.ClusterName, r.Spec.Source, r.Spec.Backup = "demo", v1alpha1.RestoreSourceBackup, &v1alpha1.BackupSelector{BackupName: "first"}
 	r.Spec.ReplacesClusterID = clusterID.String()
 	create(t, r)
@@ -135,7 +135,7 @@ func TestRestoreChecksCapacity(t *testing.T) {
 	c := getCluster(t, f.cluster)
 	c.Status.Record.Epoch = 2
 	updateStatus(t, c)
-	dryRun := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "dry"}, Spec: r.Spec}
+	dryRun := &v1alpha1.EtcdRestore{Namespace: f.cluster.Namespace, Name: "dry", Spec: r.Spec}
 	dryRun.Spec.DryRun = true
 	create(t, dryRun)
 	observed, err := f.Observer.Observe(t.Context(), c)
@@ -169,7 +169,7 @@ func TestRestoreActionPreconditions(t *testing.T) {
 		f.wantRejected(action, wantErr)
 	}
 
-	dryRun := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "dry"}}
+	dryRun := &v1alpha1.EtcdRestore{Namespace: f.cluster.Namespace, Name: "dry"}
 	dryRun.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreSourceSurvivor, DryRun: true}
 	create(t, dryRun)
 	f.wantRejected(action.BeginRestore{Name: "dry", UID: string(dryRun.UID), Epoch: 2}, "not asked for")
@@ -218,7 +218,7 @@ func TestRestoreActionPreconditions(t *testing.T) {
 
 	// No volume is marked after the rollback, and a formed cluster does not return to older volumes.
 	f.wantRejected(action.RecordSupersession{}, "no restore supersedes")
-	recovery := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "older"}}
+	recovery := &v1alpha1.EtcdRestore{Namespace: f.cluster.Namespace, Name: "older"}
 	recovery.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreSourceSurvivor, ReplacesClusterID: clusterID.String()}
 	create(t, recovery)
 	f.wantRejected(action.BeginRestore{Name: "older", UID: string(recovery.UID), Epoch: 2, ReturnTo: 1}, "has formed on its latest volumes")

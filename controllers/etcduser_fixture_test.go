@@ -144,7 +144,7 @@ func (f *usersFixture) setAuth(mode v1alpha1.AuthMode) {
 }
 
 func (f *usersFixture) addUser(name string, credentials v1alpha1.Credentials) *v1alpha1.EtcdUser {
-	u := &v1alpha1.EtcdUser{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: name}, Spec: v1alpha1.EtcdUserSpec{
+	u := &v1alpha1.EtcdUser{Namespace: f.cluster.Namespace, Name: name, Spec: v1alpha1.EtcdUserSpec{
 		ClusterName: "demo", Credentials: credentials, Permissions: []v1alpha1.Permission{{Prefix: "/a/", Access: v1alpha1.AccessReadWrite}},
 	}}
 	create(f.t, u)

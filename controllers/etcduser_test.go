@@ -202,7 +202,7 @@ func TestUserDrift(t *testing.T) {
 func TestUserSecretProblems(t *testing.T) {
 	f := newUsersFixture(t)
 	f.setAuth(v1alpha1.AuthEnabled)
-	foreign := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "demo-user-taken"}}
+	foreign := &corev1.Secret{Namespace: f.cluster.Namespace, Name: "demo-user-taken"}
 	create(t, foreign)
 	taken, app := f.addUser("taken", v1alpha1.CredentialsCertificate), f.addUser("app", v1alpha1.CredentialsPassword)
 	f.syncUsers()

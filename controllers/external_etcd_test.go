@@ -24,7 +24,7 @@ import (
 func (f *clusterFixture) createExternalSecret(endpoint string) {
 	f.t.Helper()
 	create(f.t, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "kube"}, StringData: map[string]string{"endpoints": endpoint, "stores": mainStore},
+		Namespace: f.cluster.Namespace, Name: "kube", StringData: map[string]string{"endpoints": endpoint, "stores": mainStore},
 	})
 }
 
@@ -54,7 +54,7 @@ func TestExternalSchedule(t *testing.T) {
 	wantHealthy := func(want float64) {
 		t.Helper()
 		key := mapToExternalEtcd(t.Context(), s.schedule)[0]
-		source := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}
+		source := &metav1.PartialObjectMetadata{Namespace: key.Namespace, Name: key.Name}
 		reconcileOnce(t, &externalEtcdReconciler{s.Operator}, source)
 		if got := s.readGauge(t, source, "quorate_cluster_backup_healthy"); got != want {
 			t.Errorf("backup_healthy is %v, want %v", got, want)

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -56,7 +55,7 @@ func TestFleetMetrics(t *testing.T) {
 	now := startedAt.Add(time.Minute)
 	f.Client, f.Observer.Now = client.NewNamespacedClient(f.Client, namespace), func() time.Time { return now }
 	for name, annotations := range map[string]map[string]string{"waiting": nil, "foreign": {v1alpha1.AnnotationOperator: "system/b"}} {
-		create(t, &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Annotations: annotations}, Spec: f.cluster.Spec})
+		create(t, &v1alpha1.EtcdCluster{Namespace: namespace, Name: name, Annotations: annotations, Spec: f.cluster.Spec})
 	}
 	f.reconcile(t, f.cluster)
 	now = now.Add(7 * time.Second)

@@ -34,8 +34,8 @@ func TestForbiddenNamespace(t *testing.T) {
 		})
 	}
 	for _, namespace := range []string{otherNamespace, tenantNamespace} {
-		create(t, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}})
-		create(t, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "0"}})
+		create(t, &corev1.Namespace{Name: namespace})
+		create(t, &corev1.ConfigMap{Namespace: namespace, Name: "0"})
 		allow(namespace, "pods")
 	}
 	allow(otherNamespace, "configmaps")

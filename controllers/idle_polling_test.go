@@ -95,7 +95,7 @@ func TestIdleClusterKeepsNothing(t *testing.T) {
 	f.reconcile(t, f.cluster)
 	f.wantConnections(1)
 
-	neighbor := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "neighbor-client-tls"}}
+	neighbor := &corev1.Secret{Namespace: f.cluster.Namespace, Name: "neighbor-client-tls"}
 	create(t, neighbor)
 	readSecret := func(name string) *corev1.Secret {
 		secret, _ := f.Observer.Secrets.Get(t.Context(), keyIn(f.cluster, name))
@@ -230,7 +230,7 @@ func TestIdlePollsShareWorkers(t *testing.T) {
 	t.Parallel()
 	tenant, other := createCluster(t, nil), createCluster(t, nil)
 	addCluster := func(namespace, name string) {
-		create(t, &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Spec: tenant.Spec})
+		create(t, &v1alpha1.EtcdCluster{Namespace: namespace, Name: name, Spec: tenant.Spec})
 	}
 	for i := range maxWorkers {
 		addCluster(tenant.Namespace, fmt.Sprint("hanging", i))
@@ -304,7 +304,7 @@ func TestTimeoutIsConfirmed(t *testing.T) {
 	}
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
-	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: f.getPod(2).Spec.NodeName}}
+	node := &corev1.Node{Name: f.getPod(2).Spec.NodeName}
 	create(t, node) // The operator deletes a silent pod whose node does not exist.
 	defer remove(t, node)
 	setDelay := func(delay time.Duration, agents ...*fakeAgent) {

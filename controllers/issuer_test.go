@@ -18,7 +18,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -129,7 +128,7 @@ func TestIssuer(t *testing.T) {
 		t.Errorf("the users' Secret: %v", err)
 	}
 
-	remove(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "demo-server-cert"}})
+	remove(t, &corev1.Secret{Namespace: c.Namespace, Name: "demo-server-cert"})
 	o.Observer.Secrets.Forget(keyIn(c, "demo-server-cert")) // Expire the cached Secret.
 	eventually(t, time.Minute, func() error {
 		if o.settle(t, c); bytes.Equal(firstCert, o.getServerCert(t, c)) {
@@ -161,7 +160,7 @@ func createIssuer(t *testing.T, c *v1alpha1.EtcdCluster, name string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	create(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name}, Type: corev1.SecretTypeTLS, Data: ca})
+	create(t, &corev1.Secret{Namespace: c.Namespace, Name: name, Type: corev1.SecretTypeTLS, Data: ca})
 	create(t, newIssuerObject(c.Namespace, name, map[string]any{"ca": map[string]any{"secretName": name}}))
 }
 

@@ -164,7 +164,7 @@ func TestStoreSettingsAdvice(t *testing.T) {
 		{cure.Follow(t, advice.SetStoreRegion), "s3://european", s3("right", plain.URL)},
 		{cure.Follow(t, advice.SetStoreEncryption), "s3://encrypted", s3("right", plain.URL)},
 	} {
-		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "s3"}, StringData: c.secret}
+		secret := &corev1.Secret{Namespace: f.cluster.Namespace, Name: "s3", StringData: c.secret}
 		create(t, secret)
 		f.Observer.Secrets.Forget(client.ObjectKeyFromObject(secret))
 		f.recreateStore(c.url)
@@ -191,7 +191,7 @@ func TestStoreSettingsAdvice(t *testing.T) {
 	f.runProbe()
 	corrected.Cured(f.settleStore())
 
-	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "default"}}
+	account := &corev1.ServiceAccount{Namespace: f.cluster.Namespace, Name: "default"}
 	account.Annotations = map[string]string{v1alpha1.AnnotationBackups: "true"}
 	create(t, account)
 	f.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.SecretName = "" })
@@ -207,9 +207,9 @@ func TestStoreSettingsAdvice(t *testing.T) {
 func TestJobPodAdvice(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 1, setStore)
-	class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: f.cluster.Namespace}, Provisioner: "example.com/disk", AllowVolumeExpansion: new(true)}
+	class := &storagev1.StorageClass{Name: f.cluster.Namespace, Provisioner: "example.com/disk", AllowVolumeExpansion: new(true)}
 	create(t, class)
-	pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "backups"}, Spec: f.getPVC(0).Spec}
+	pvc := &corev1.PersistentVolumeClaim{Namespace: f.cluster.Namespace, Name: "backups", Spec: f.getPVC(0).Spec}
 	pvc.Spec.StorageClassName = &class.Name
 	create(t, pvc)
 	pvc.Status.Phase = corev1.ClaimBound
@@ -296,7 +296,7 @@ func TestBootstrapJobAdvice(t *testing.T) {
 func TestSourceUserAdvice(t *testing.T) {
 	t.Parallel()
 	f, endpoints := newClusterFixture(t, 1, nil), []string{"http://old:2379"}
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "old"}, StringData: map[string]string{"endpoints": endpoints[0]}}
+	secret := &corev1.Secret{Namespace: f.cluster.Namespace, Name: "old", StringData: map[string]string{"endpoints": endpoints[0]}}
 	create(t, secret)
 	request := backupformat.Request{Save: &backupformat.Save{}, Source: backupformat.Source{SecretName: secret.Name}}
 	advisor := backuppod.Advisor{Job: backuppod.NewJob(v1alpha1.EtcdBackupStoreSpec{}, backuppod.Settings{}, request)}

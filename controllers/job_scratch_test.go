@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	batchv1 "k8s.io/api/batch/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	builders "github.com/quorate/quorate/internal/operator/resource"
@@ -30,14 +29,14 @@ func TestMergeRequestsRoomForItsData(t *testing.T) {
 			store, namespace := f.createStore(mainStore, "volume://backups"), f.cluster.Namespace
 			for cluster, size := range c.backupBytes {
 				b := &v1alpha1.EtcdBackup{
-					ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: cluster}, Spec: v1alpha1.EtcdBackupSpec{ClusterName: cluster, StoreName: store.Name},
+					Namespace: namespace, Name: cluster, Spec: v1alpha1.EtcdBackupSpec{ClusterName: cluster, StoreName: store.Name},
 				}
 				create(t, b)
 				b.Status.SizeBytes = size
 				updateStatus(t, b)
 			}
 
-			create(t, &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "back"}, Spec: v1alpha1.EtcdRestoreSpec{
+			create(t, &v1alpha1.EtcdRestore{Namespace: namespace, Name: "back", Spec: v1alpha1.EtcdRestoreSpec{
 				ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, ReplacesClusterID: clusterID.String(),
 				Backup: &v1alpha1.BackupSelector{StoreName: store.Name, At: reachedTime},
 			}})

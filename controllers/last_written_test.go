@@ -7,8 +7,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -18,7 +16,7 @@ func TestWriteCacheExpires(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		clusterWithVersion := func(version string) *v1alpha1.EtcdCluster {
-			return &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: "demo", UID: "u", ResourceVersion: version}}
+			return &v1alpha1.EtcdCluster{Name: "demo", UID: "u", ResourceVersion: version}
 		}
 		var lastWritten writeCache
 		lastWritten.store(clusterWithVersion("900000"))

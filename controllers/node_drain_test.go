@@ -78,9 +78,9 @@ func newDrainFixture(t *testing.T, topologyKey string) *drainFixture {
 
 func (f *drainFixture) addNode(suffix string) *corev1.Node {
 	name := f.cluster.Namespace + "-" + suffix
-	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{
+	node := &corev1.Node{Name: name, Labels: map[string]string{
 		"pool": f.cluster.Namespace, corev1.LabelHostname: "host-" + name, "topolvm.io/node": name, corev1.LabelTopologyZone: suffix,
-	}}}
+	}}
 	plenty := resource.MustParse("100G")
 	node.Status.Allocatable = corev1.ResourceList{"cpu": plenty, "memory": plenty, "pods": plenty, "ephemeral-storage": plenty}
 	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
@@ -275,7 +275,7 @@ func TestDrainOfJoiningMember(t *testing.T) {
 
 // newSmallLimitRange returns a LimitRange that rejects the PVC of a member.
 func newSmallLimitRange(namespace string) *corev1.LimitRange {
-	return &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "small"}, Spec: corev1.LimitRangeSpec{
+	return &corev1.LimitRange{Namespace: namespace, Name: "small", Spec: corev1.LimitRangeSpec{
 		Limits: []corev1.LimitRangeItem{{Type: corev1.LimitTypePersistentVolumeClaim, Max: corev1.ResourceList{"storage": resource.MustParse("1Gi")}}},
 	}}
 }

@@ -79,7 +79,7 @@ func TestShrinkKeepsDecisions(t *testing.T) {
 	}
 	f, now := newClusterFixture(t, 3, nil), time.Now()
 	f.Observer.Now = func() time.Time { return now }
-	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "tight"}}
+	quota := &corev1.ResourceQuota{Namespace: f.cluster.Namespace, Name: "tight"}
 	quota.Spec.Hard = memory("4Gi")
 	create(t, quota)
 	quota.Status = corev1.ResourceQuotaStatus{Hard: memory("4Gi"), Used: memory("3Gi")}

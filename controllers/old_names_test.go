@@ -22,8 +22,8 @@ func TestOldNamesAreWatched(t *testing.T) {
 	f := newClusterFixture(t, 3, nil)
 	f.IdlePollingAbove = new(0)
 	old := &appsv1.StatefulSet{
-		ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "old"},
-		Spec:       getAs[appsv1.StatefulSet](t, client.ObjectKeyFromObject(f.cluster)).Spec,
+		Namespace: f.cluster.Namespace, Name: "old",
+		Spec: getAs[appsv1.StatefulSet](t, client.ObjectKeyFromObject(f.cluster)).Spec,
 	}
 	old.Spec.Replicas = new(int32(0))
 	create(t, old)

@@ -34,7 +34,7 @@ func TestOrphansAreAdopted(t *testing.T) {
 	orphanObjects(t, c)
 	remove(t, c)
 	o.reconcile(t, c)
-	recreated := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}, Spec: c.Spec}
+	recreated := &v1alpha1.EtcdCluster{Namespace: c.Namespace, Name: c.Name, Spec: c.Spec}
 	create(t, recreated)
 	o.settle(t, recreated)
 	wantWALCertificate(t, recreated)

@@ -22,7 +22,7 @@ func TestAdviceWaitsUntilOutageLasts(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
 	for n := range 3 { // A silent pod without a Node would be deleted.
-		create(t, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: f.getPod(n).Spec.NodeName}})
+		create(t, &corev1.Node{Name: f.getPod(n).Spec.NodeName})
 	}
 	wantAdvice := func(advice string, want bool) {
 		t.Helper()

@@ -11,7 +11,6 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -58,7 +57,7 @@ func TestFormerOperatorChangesNothing(t *testing.T) {
 	})
 	s.Observer.Cached = cached
 
-	restore := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: backup.Namespace, Name: "dry"}}
+	restore := &v1alpha1.EtcdRestore{Namespace: backup.Namespace, Name: "dry"}
 	restore.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreSourceSurvivor, DryRun: true}
 	create(t, restore)
 	s.wantWrites(t, 0, "the former operator", func() {

@@ -10,7 +10,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
@@ -88,7 +87,7 @@ func newStoppedMember(t *testing.T, podTemplate string) *simulator {
 // setPodStatus also creates the pod's node, because the operator deletes the pods of a node that is gone.
 func (s *simulator) setPodStatus(status corev1.PodStatus) {
 	pod := s.getPod(0)
-	create(s.t, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: pod.Spec.NodeName}})
+	create(s.t, &corev1.Node{Name: pod.Spec.NodeName})
 	pod.Status = status
 	pod.Status.Conditions = append([]corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse}}, status.Conditions...)
 	updateStatus(s.t, pod)
@@ -178,7 +177,7 @@ func TestNodeAdviceCures(t *testing.T) {
 		{cure.Follow(t, advice.RemoveNodeTaint), corev1.NodeSpec{Taints: []corev1.Taint{{Key: "example.com/repair", Effect: "NoSchedule"}}}, "untolerated taint"},
 	} {
 		s := newStoppedMember(t, "")
-		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: s.cluster.Namespace, Labels: s.cluster.Spec.PodTemplate.NodeSelector}, Spec: tc.spec}
+		node := &corev1.Node{Name: s.cluster.Namespace, Labels: s.cluster.Spec.PodTemplate.NodeSelector, Spec: tc.spec}
 		create(t, node)
 		s.setPodStatus(unschedulableStatus(tc.cause))
 		runCommand(t, tc.cure.Reached(s.readMemberProblem(0)).Command())
@@ -226,7 +225,7 @@ func TestRejectedPodAdviceCures(t *testing.T) {
 	} {
 		s := newStoppedMember(t, "")
 		remove(t, s.getPod(0), client.GracePeriodSeconds(0))
-		quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "team"}, Spec: corev1.ResourceQuotaSpec{Hard: tc.hard}}
+		quota := &corev1.ResourceQuota{Namespace: s.cluster.Namespace, Name: "team", Spec: corev1.ResourceQuotaSpec{Hard: tc.hard}}
 		create(t, quota)
 		tryPod := func() error {
 			get(t, client.ObjectKeyFromObject(quota), quota)
@@ -244,7 +243,7 @@ func TestRejectedPodAdviceCures(t *testing.T) {
 				return fmt.Errorf("the quota is not in effect: %w", err)
 			}
 			return apiServer.Create(t.Context(), &corev1.Event{
-				ObjectMeta: metav1.ObjectMeta{Namespace: sts.Namespace, Name: "failed"}, Reason: "FailedCreate",
+				Namespace: sts.Namespace, Name: "failed", Reason: "FailedCreate",
 				InvolvedObject: corev1.ObjectReference{Kind: "StatefulSet", Namespace: sts.Namespace, Name: sts.Name, UID: sts.UID},
 				Message:        "create Pod demo-0 in StatefulSet demo failed error: " + err.Error(),
 			})

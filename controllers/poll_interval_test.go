@@ -20,7 +20,7 @@ func TestLongStartIsPolledLessOften(t *testing.T) {
 		time.Second: bootstrapPollInterval, 20 * time.Second: 500 * time.Millisecond, time.Hour: progressPollInterval,
 	} {
 		observed := &observe.Result{
-			Pods:   map[etcd.MemberName]*corev1.Pod{"demo-0": {ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(now.Add(-age))}}},
+			Pods:   map[etcd.MemberName]*corev1.Pod{"demo-0": {CreationTimestamp: metav1.NewTime(now.Add(-age))}},
 			Agents: map[etcd.MemberName]memberclient.Agent{"demo-0": {}},
 		}
 		observed.Observation.Members = []state.Member{{Name: "demo-0"}}

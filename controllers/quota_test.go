@@ -98,7 +98,7 @@ var quotaSettingPattern = regexp.MustCompile(`quota-backend-bytes=(\d+)`)
 func newFilledCluster(t *testing.T, liveMiB int64, hasAlarm, isExpandable bool) *simulator {
 	s := newSimulator(newClusterFixture(t, 3, func(c *v1alpha1.EtcdCluster) { c.Spec = readReadmeCluster(t).Spec }))
 	class := &storagev1.StorageClass{
-		ObjectMeta: metav1.ObjectMeta{Name: s.cluster.Namespace}, Provisioner: "example.com/none", AllowVolumeExpansion: &isExpandable,
+		Name: s.cluster.Namespace, Provisioner: "example.com/none", AllowVolumeExpansion: &isExpandable,
 	}
 	create(t, class)
 	for n := range 3 { // A default StorageClass would affect the other tests.

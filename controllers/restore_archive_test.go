@@ -43,7 +43,7 @@ func wantJobArgs(t *testing.T, job *batchv1.Job, want ...string) {
 func TestRestoreFromArchive(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
-	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}, Spec: v1alpha1.EtcdRestoreSpec{
+	r := &v1alpha1.EtcdRestore{Namespace: f.cluster.Namespace, Name: "back", Spec: v1alpha1.EtcdRestoreSpec{
 		ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, ReplacesClusterID: clusterID.String(), DryRun: true,
 		Backup: &v1alpha1.BackupSelector{StoreName: f.createStore(mainStore, "volume://backups").Name},
 	}}
@@ -98,7 +98,7 @@ func TestDryRunOfSelectedState(t *testing.T) {
 		a.updateReport(func(r *memberapi.Report) { r.Etcd.Revision = 100 })
 	}
 
-	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}, Spec: v1alpha1.EtcdRestoreSpec{
+	r := &v1alpha1.EtcdRestore{Namespace: f.cluster.Namespace, Name: "back", Spec: v1alpha1.EtcdRestoreSpec{
 		ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, ReplacesClusterID: clusterID.String(), DryRun: true,
 		Backup: &v1alpha1.BackupSelector{StoreName: f.createStore(mainStore, "volume://backups").Name, Revision: 70},
 	}}
@@ -123,7 +123,7 @@ func TestDryRunMissesTarget(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
 	preview := func(name string, source v1alpha1.BackupSelector, arg string, result backupformat.Result) *v1alpha1.EtcdRestore {
-		r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: name}}
+		r := &v1alpha1.EtcdRestore{Namespace: f.cluster.Namespace, Name: name}
 		source.StoreName = f.createStore(name, "volume://backups").Name
 		r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, DryRun: true, Backup: &source}
 		create(t, r)

@@ -97,7 +97,7 @@ func testExpiryOfOtherRestores(f *clusterFixture, _ *v1alpha1.EtcdRestore) {
 // createBackupToRestore creates the EtcdBackup that newRestore names.
 func (f *clusterFixture) createBackupToRestore(complete metav1.ConditionStatus) *v1alpha1.EtcdBackup {
 	f.t.Helper()
-	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "first"}}
+	b := &v1alpha1.EtcdBackup{Namespace: f.cluster.Namespace, Name: "first"}
 	b.Spec.ClusterName, b.Spec.StoreName = "other", f.createStore(mainStore, "volume://backups").Name
 	create(f.t, b)
 	b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: complete, Reason: "Running", LastTransitionTime: metav1.Now()}}

@@ -8,7 +8,6 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -26,7 +25,7 @@ type keptFixture struct {
 
 func newKeptFixture(t *testing.T) keptFixture {
 	f := newClusterFixture(t, 1, nil)
-	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}, Spec: v1alpha1.EtcdRestoreSpec{
+	r := &v1alpha1.EtcdRestore{Namespace: f.cluster.Namespace, Name: "back", Spec: v1alpha1.EtcdRestoreSpec{
 		ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, ReplacesClusterID: clusterID.String(),
 		Backup: &v1alpha1.BackupSelector{StoreName: f.createStore(mainStore, "volume://backups").Name, At: reachedTime},
 	}}
@@ -67,7 +66,7 @@ func (f keptFixture) replaceMember() {
 	f.finishStatefulSetRecreation()
 	old := f.getPVC(0)
 	create(f.t, &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: old.Namespace, Name: builders.PVCName(2, names.Pod("demo", 0)), Labels: old.Labels}, Spec: old.Spec,
+		Namespace: old.Namespace, Name: builders.PVCName(2, names.Pod("demo", 0)), Labels: old.Labels, Spec: old.Spec,
 	})
 	f.addPod(0, waitingReport(f.memberName(0), "new-volume"))
 	f.settle(f.t, f.cluster)

@@ -38,7 +38,7 @@ func TestBootstrapFromBackup(t *testing.T) {
 	}
 	f.wantStalled("BackupMissing", `no EtcdBackup "nightly"`)
 
-	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "nightly"}}
+	b := &v1alpha1.EtcdBackup{Namespace: c.Namespace, Name: "nightly"}
 	b.Spec.ClusterName, b.Spec.StoreName = "old", f.createStore(mainStore, "volume://backups").Name
 	create(t, b)
 	conditions := f.settle(t, c).Status.Conditions
@@ -106,7 +106,7 @@ func TestRestoreFromAStoreWithAnIdentity(t *testing.T) {
 		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{StoreName: mainStore}}
 		c.Spec.Jobs.ServiceAccountName = "cloud"
 	})
-	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "cloud"}}
+	account := &corev1.ServiceAccount{Namespace: c.Namespace, Name: "cloud"}
 	create(t, account)
 	f := &clusterFixture{t: t, testOperator: newTestOperator("system/a"), cluster: c}
 	f.settle(t, c)

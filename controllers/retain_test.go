@@ -115,7 +115,7 @@ func TestRetainAllowsNamespaceDeletion(t *testing.T) {
 	f := newClusterFixture(t, 1, withDeletePolicy)
 	f.setWhenDeleted(v1alpha1.RetentionRetain)
 	_ = f.waitForDeleteRejection()
-	remove(t, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: f.cluster.Namespace}})
+	remove(t, &corev1.Namespace{Name: f.cluster.Namespace})
 	eventually(t, 20*time.Second, func() error {
 		return apiServer.DeleteAllOf(t.Context(), &v1alpha1.EtcdCluster{}, client.InNamespace(f.cluster.Namespace)) // as the namespace controller does
 	})
@@ -128,12 +128,12 @@ func TestOldVolumesFollowWhenDeleted(t *testing.T) {
 	f := newClusterFixture(t, 1, nil)
 	oldPVC := f.getPVC(0)
 	currentPVC := &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: oldPVC.Namespace, Name: "data-3-demo-0", Labels: oldPVC.Labels, Annotations: oldPVC.Annotations},
-		Spec:       oldPVC.Spec,
+		Namespace: oldPVC.Namespace, Name: "data-3-demo-0", Labels: oldPVC.Labels, Annotations: oldPVC.Annotations,
+		Spec: oldPVC.Spec,
 	}
 	manualPVC := &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: oldPVC.Namespace, Name: "data-2-demo-0", Labels: oldPVC.Labels},
-		Spec:       oldPVC.Spec,
+		Namespace: oldPVC.Namespace, Name: "data-2-demo-0", Labels: oldPVC.Labels,
+		Spec: oldPVC.Spec,
 	}
 	create(t, currentPVC)
 	create(t, manualPVC)

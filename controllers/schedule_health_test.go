@@ -89,7 +89,7 @@ func TestScheduleChecksItsTemplate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "keys"}}
+	secret := &corev1.Secret{Namespace: s.cluster.Namespace, Name: "keys"}
 	create(t, secret)
 	for _, key := range []struct{ name, value string }{
 		{"recipients", identity.Recipient().String()},
@@ -119,7 +119,7 @@ func TestScheduleChecksItsTemplate(t *testing.T) {
 
 func (f *clusterFixture) createBackupPVC() {
 	f.t.Helper()
-	create(f.t, &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "backups"}, Spec: f.getPVC(0).Spec})
+	create(f.t, &corev1.PersistentVolumeClaim{Namespace: f.cluster.Namespace, Name: "backups", Spec: f.getPVC(0).Spec})
 }
 
 // TestBackupWaitsForItsPVC verifies that a backup without its PVC is stalled, and starts once the PVC exists.
@@ -167,7 +167,7 @@ func TestScheduleAfterFailedBackup(t *testing.T) {
 	s.runBackup(false)
 	for i, store := range []string{s.createStore("another", "s3://another").Name, mainStore} {
 		s.wantScheduleCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "BackupFailed", "The next backup begins at")
-		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: fmt.Sprint("manual-", i)}}
+		b := &v1alpha1.EtcdBackup{Namespace: s.cluster.Namespace, Name: fmt.Sprint("manual-", i)}
 		b.Spec.ClusterName, b.Spec.StoreName = s.cluster.Name, store
 		create(t, b)
 		s.now = s.now.Add(time.Minute)

@@ -47,7 +47,7 @@ func TestStaleRestore(t *testing.T) {
 func TestDryRunNeedsNoTimeline(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 1, nil)
-	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "first"}}
+	b := &v1alpha1.EtcdBackup{Namespace: f.cluster.Namespace, Name: "first"}
 	b.Spec.ClusterName, b.Spec.StoreName = "demo", f.createStore(mainStore, "volume://backups").Name
 	create(t, b)
 	b.Status.ClusterID, b.Status.Revision = clusterID.String(), 40
@@ -70,7 +70,7 @@ func TestDryRunNeedsNoTimeline(t *testing.T) {
 }
 
 func (f *clusterFixture) newRestore(name string, source v1alpha1.RestoreSourceType, replaces string) *v1alpha1.EtcdRestore {
-	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: name}}
+	r := &v1alpha1.EtcdRestore{Namespace: f.cluster.Namespace, Name: name}
 	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: f.cluster.Name, ReplacesClusterID: replaces, Source: source}
 	if source == v1alpha1.RestoreSourceBackup {
 		r.Spec.Backup = &v1alpha1.BackupSelector{BackupName: "first"}

@@ -42,7 +42,7 @@ func newClusterWithStore(t *testing.T, replicas int) *clusterFixture {
 // createStore creates an EtcdBackupStore. A bucket uses the Secret of createStoreSecret.
 func (f *clusterFixture) createStore(name, url string) *v1alpha1.EtcdBackupStore {
 	f.t.Helper()
-	store := &v1alpha1.EtcdBackupStore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: name}}
+	store := &v1alpha1.EtcdBackupStore{Namespace: f.cluster.Namespace, Name: name}
 	if store.Spec.URL = url; strings.HasPrefix(url, "s3://") {
 		store.Spec.SecretName = "s3"
 	}

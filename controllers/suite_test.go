@@ -17,7 +17,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/tools/events"
@@ -177,12 +176,12 @@ func getCluster(t *testing.T, c *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {
 // createCluster creates an EtcdCluster in a new namespace.
 func createCluster(t *testing.T, change func(*v1alpha1.EtcdCluster)) *v1alpha1.EtcdCluster {
 	t.Helper()
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "controllers-"}}
+	ns := &corev1.Namespace{GenerateName: "controllers-"}
 	create(t, ns)
 	size := resource.MustParse("2Gi")
 	c := &v1alpha1.EtcdCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: ns.Name, Name: "demo"},
-		Spec:       v1alpha1.EtcdClusterSpec{Replicas: 3, Version: "3.7.3", Storage: v1alpha1.Storage{Size: size}},
+		Namespace: ns.Name, Name: "demo",
+		Spec: v1alpha1.EtcdClusterSpec{Replicas: 3, Version: "3.7.3", Storage: v1alpha1.Storage{Size: size}},
 	}
 	if change != nil {
 		change(c)

@@ -23,7 +23,7 @@ import (
 func newSurvivorFixture(t *testing.T) (*clusterFixture, *v1alpha1.EtcdRestore) {
 	t.Helper()
 	f := newClusterFixture(t, 3, nil)
-	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}}
+	r := &v1alpha1.EtcdRestore{Namespace: f.cluster.Namespace, Name: "back"}
 	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", ReplacesClusterID: clusterID.String(), Source: v1alpha1.RestoreSourceSurvivor}
 	create(t, r)
 	return f, r

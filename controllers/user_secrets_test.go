@@ -91,7 +91,7 @@ func TestOwnSecrets(t *testing.T) {
 	wantNotFound[appsv1.StatefulSet](t, keyIn(c, "demo"))
 	contents := newUserSecretData(t, c)
 	for name, content := range contents {
-		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name}, Data: content}
+		secret := &corev1.Secret{Namespace: c.Namespace, Name: name, Data: content}
 		if name == "my-server" {
 			secret.Data = map[string][]byte{"tls.crt": content["tls.crt"], "ca.crt": content["ca.crt"]}
 		}
@@ -132,7 +132,7 @@ func TestOwnSecretsAreFollowed(t *testing.T) {
 	c := createCluster(t, withUserSecrets)
 	o := newTestOperator("system/a")
 	for name, content := range newUserSecretData(t, c) {
-		create(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name}, Data: content})
+		create(t, &corev1.Secret{Namespace: c.Namespace, Name: name, Data: content})
 	}
 	o.settle(t, c)
 	key := keyIn(c, "my-peer")

@@ -43,8 +43,8 @@ func TestValidatorOfALostNode(t *testing.T) {
 		}
 	}
 	binding := &corev1.Binding{
-		ObjectMeta: metav1.ObjectMeta{Namespace: first.Namespace, Name: first.Name},
-		Target:     corev1.ObjectReference{Kind: "Node", Name: "lost"},
+		Namespace: first.Namespace, Name: first.Name,
+		Target: corev1.ObjectReference{Kind: "Node", Name: "lost"},
 	}
 	if err := apiServer.SubResource("binding").Create(t.Context(), &first, binding); err != nil {
 		t.Fatal(err)

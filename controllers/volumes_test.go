@@ -73,7 +73,7 @@ func TestRecreateStatefulSet(t *testing.T) {
 // TestExpandVolumes verifies that PVCs grow and never shrink.
 func TestExpandVolumes(t *testing.T) {
 	t.Parallel()
-	class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "grows"}, Provisioner: "example.com/none", AllowVolumeExpansion: new(true)}
+	class := &storagev1.StorageClass{Name: "grows", Provisioner: "example.com/none", AllowVolumeExpansion: new(true)}
 	create(t, class)
 	f := newClusterFixture(t, 3, func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.StorageClassName = &class.Name })
 	bindPVCs(t, f)
@@ -164,7 +164,7 @@ func TestPrune(t *testing.T) {
 	f.wantRejected(action.DeleteObjects{Objects: []string{"PersistentVolumeClaim/data-demo-0"}}, "no PersistentVolumeClaim is ever pruned")
 	_, observed := f.observeCluster()
 	observed.DesiredObjects = slices.DeleteFunc(observed.DesiredObjects, func(o client.Object) bool { _, ok := o.(*policyv1.PodDisruptionBudget); return ok })
-	unownedPDB := &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "theirs"}}
+	unownedPDB := &policyv1.PodDisruptionBudget{Namespace: f.cluster.Namespace, Name: "theirs"}
 	create(t, unownedPDB)
 	f.wantRejectedOn(getCluster(t, f.cluster), observed, action.DeleteObjects{Objects: []string{"PodDisruptionBudget/theirs"}}, "not this cluster's")
 	deletion := action.DeleteObjects{Objects: []string{"PodDisruptionBudget/demo", "PodDisruptionBudget/none"}}

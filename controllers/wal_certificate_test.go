@@ -56,7 +56,7 @@ func TestWALCertificateIsOptional(t *testing.T) {
 	wantWALCertificate(t, f.cluster)
 
 	remove(t, secret)
-	foreign := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: secret.Namespace, Name: secret.Name}}
+	foreign := &corev1.Secret{Namespace: secret.Namespace, Name: secret.Name}
 	create(t, foreign)
 	wantReady("demo-wal-tls", "somebody else has created it")
 

@@ -10,7 +10,6 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
@@ -216,7 +215,7 @@ func TestStoreOfColdStart(t *testing.T) {
 	wantURL("a copy with another name for the original's store", "alias", copyOfMain, "")
 	wantURL("a copy with its own store", "other", copyOfMain, "s3://other")
 
-	schedule := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "nightly"}}
+	schedule := &v1alpha1.EtcdBackupSchedule{Namespace: f.cluster.Namespace, Name: "nightly"}
 	schedule.Spec = v1alpha1.EtcdBackupScheduleSpec{ClusterName: "demo", StoreName: "other", Schedule: "0 3 * * *"}
 	create(t, schedule)
 	wantURL("only a schedule", "", nil, "s3://other")

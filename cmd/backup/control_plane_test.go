@@ -61,7 +61,7 @@ func TestBackupControlPlane(t *testing.T) {
 	key, err := age.GenerateX25519Identity()
 	must(t, err)
 	volume, keys := t.TempDir(), mountSecret(t, map[string]string{"recipients": key.Recipient().String(), "identities": key.String()})
-	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "first", UID: "u1"}}
+	b := &v1alpha1.EtcdBackup{Namespace: "prod", Name: "first", UID: "u1"}
 	b.Spec.External = &v1alpha1.ExternalEtcd{Endpoints: []string{member.ClientURL}, SecretName: "control-plane"}
 	in := resource.JobInputs{Store: v1alpha1.EtcdBackupStoreSpec{URL: "volume://backups", Encryption: &v1alpha1.BackupEncryption{SecretName: "keys"}}}
 	requestOf := func(job *batchv1.Job) request {
@@ -71,7 +71,7 @@ func TestBackupControlPlane(t *testing.T) {
 	}
 
 	create := func(secrets typedcorev1.SecretInterface, name string) (version int) {
-		s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, StringData: map[string]string{"value": name}}
+		s := &corev1.Secret{Name: name, StringData: map[string]string{"value": name}}
 		s, err := secrets.Create(t.Context(), s, metav1.CreateOptions{})
 		must(t, err)
 		version, err = strconv.Atoi(s.ResourceVersion)

@@ -56,7 +56,7 @@ func TestEveryReasonIsUsed(t *testing.T) {
 	declaration, identifier := regexp.MustCompile(`^\t?(?:const )?(\w+)(?: +[\w.]+)? += "`), regexp.MustCompile(`(?:reason\.)?\w+`)
 	uses := map[string]int{}
 	for _, source := range readSources(t) {
-		for _, line := range strings.Split(source, "\n") {
+		for line := range strings.SplitSeq(source, "\n") {
 			line, _, _ = strings.Cut(line, "//")
 			for _, w := range identifier.FindAllString(line, -1) {
 				uses[w]++
@@ -142,7 +142,7 @@ func readFiles(t *testing.T, pathspecs ...string) map[string]string {
 		t.Fatal(err)
 	}
 	contents := map[string]string{}
-	for _, file := range strings.Fields(string(out)) {
+	for file := range strings.FieldsSeq(string(out)) {
 		source, err := os.ReadFile(filepath.Join(repoRoot, file))
 		if os.IsNotExist(err) {
 			continue // The file was moved, and the move is not staged yet.

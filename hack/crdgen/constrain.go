@@ -55,9 +55,7 @@ func setKeywords(target any, values schema) {
 	if !ok || s == nil {
 		return
 	}
-	for key, value := range values {
-		s[key] = value
-	}
+	maps.Copy(s, values)
 }
 
 func deleteProperty(properties any, name string) {

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
 	"k8s.io/client-go/kubernetes/scheme"
@@ -111,7 +110,7 @@ func findLeak(text string) string {
 // storedConfigMap returns a ConfigMap with a last-applied annotation, in the storage format of Kubernetes.
 func storedConfigMap(t *testing.T, name, annotation string) string {
 	t.Helper()
-	object := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{corev1.LastAppliedConfigAnnotation: annotation}}}
+	object := &corev1.ConfigMap{Name: name, Annotations: map[string]string{corev1.LastAppliedConfigAnnotation: annotation}}
 	object.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("ConfigMap"))
 	return encodeProtobuf(t, object)
 }
@@ -119,7 +118,7 @@ func storedConfigMap(t *testing.T, name, annotation string) string {
 // storedSecret returns a Secret in the storage format of Kubernetes.
 func storedSecret(t *testing.T, value string, paddingBytes int) string {
 	t.Helper()
-	object := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "y", Namespace: "x"},
+	object := &corev1.Secret{Name: "y", Namespace: "x",
 		Data: map[string][]byte{"a": []byte(value), "b": make([]byte, paddingBytes)}}
 	object.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret"))
 	return encodeProtobuf(t, object)

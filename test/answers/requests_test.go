@@ -17,7 +17,7 @@ type request struct {
 // listRequests returns all requests in the order of sending. Before the first one, /app/k exists, and so does the lease 7.
 // The caller "user" may read and write the prefix /app/.
 func listRequests() (requests []request) {
-	for _, path := range strings.Fields(`/ /version /health /health?serializable=true /health?exclude=NOSPACE /livez /readyz /readyz/linearizable_read
+	for path := range strings.FieldsSeq(`/ /version /health /health?serializable=true /health?exclude=NOSPACE /livez /readyz /readyz/linearizable_read
 		/metrics /debug/vars /debug/pprof/ /v2/keys /v2/members /v3alpha/kv/range /members /config/local/log /v3/kv/range /nothing`) {
 		requests = append(requests, request{"GET " + path, withMethod(http.MethodGet), path, ""})
 	}

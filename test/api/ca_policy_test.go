@@ -14,7 +14,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	quantity "k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
@@ -54,7 +53,7 @@ func testCAsWithoutCRD(t *testing.T) {
   spec: {policyName: marker, validationActions: [Deny]}}`, "create", "-f", "-")
 	c := newDemoCluster(createNamespace(t, "ca"), v1alpha1.RetentionRetain)
 	waitUntil(t, "the policies are loaded", func() bool {
-		marker := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "marker"}}
+		marker := &corev1.Secret{Namespace: c.Namespace, Name: "marker"}
 		return apierrors.IsInvalid(server.client.Create(t.Context(), marker, client.DryRunAll))
 	})
 	createSecrets(t, c)
@@ -63,7 +62,7 @@ func testCAsWithoutCRD(t *testing.T) {
 
 func testCARefusal(t *testing.T) {
 	c := createProtectedCluster(t, v1alpha1.RetentionRetain)
-	mustSucceed(t, server.client.Create(t.Context(), &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "other"}, Spec: c.Spec}))
+	mustSucceed(t, server.client.Create(t.Context(), &v1alpha1.EtcdCluster{Namespace: c.Namespace, Name: "other", Spec: c.Spec}))
 	copied := newSecret(c, pki.PeerCA)
 	copied.Name += "-copy"
 	mustSucceed(t, server.client.Create(t.Context(), copied))
@@ -153,7 +152,7 @@ func installCRDs(t *testing.T) {
 
 func newDemoCluster(namespace string, whenDeleted v1alpha1.RetentionPolicy) *v1alpha1.EtcdCluster {
 	return &v1alpha1.EtcdCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "demo"},
+		Namespace: namespace, Name: "demo",
 		Spec: v1alpha1.EtcdClusterSpec{
 			Replicas: 3, Version: "3.7.3", Storage: v1alpha1.Storage{Size: quantity.MustParse("2Gi"), WhenDeleted: whenDeleted},
 		},

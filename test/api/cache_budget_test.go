@@ -16,7 +16,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
@@ -49,7 +48,7 @@ func testFullBudget(t *testing.T, backupCount, backupBytes int, env ...string) {
 		}
 	}
 	for _, namespace := range []string{hostileNamespace, otherNamespace} {
-		c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "demo"}}
+		c := &v1alpha1.EtcdCluster{Namespace: namespace, Name: "demo"}
 		c.Spec = v1alpha1.EtcdClusterSpec{Replicas: 3, Version: "3.7.3", Storage: v1alpha1.Storage{Size: resource.MustParse("1Gi")}}
 		if err := server.client.Create(t.Context(), c); err != nil {
 			t.Fatal(err)
@@ -98,7 +97,7 @@ func testFullBudget(t *testing.T, backupCount, backupBytes int, env ...string) {
 
 // newLargeBackup returns an EtcdBackup object of about size bytes.
 func newLargeBackup(namespace string, i, size int) *v1alpha1.EtcdBackup {
-	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: fmt.Sprintf("b%d", i)}}
+	b := &v1alpha1.EtcdBackup{Namespace: namespace, Name: fmt.Sprintf("b%d", i)}
 	b.Spec.ClusterName = "demo"
 	b.Spec.Job.Tolerations = []corev1.Toleration{{Key: "a", Value: strings.Repeat("x", size)}}
 	return b

@@ -48,7 +48,7 @@ func readManifest(t *testing.T, file string) manifest {
 	if list, ok := strings.CutPrefix(firstLine, "# want: "); ok {
 		m.want = strings.Split(list, " | ")
 	}
-	for _, document := range bytes.Split(raw, []byte("\n---\n")) {
+	for document := range bytes.SplitSeq(raw, []byte("\n---\n")) {
 		object := &unstructured.Unstructured{}
 		if err := yaml.Unmarshal(document, &object.Object); err != nil {
 			t.Fatalf("%s: %v", file, err)

@@ -267,10 +267,8 @@ func newVolumeFixture(t *testing.T, whenDeleted v1alpha1.RetentionPolicy) *volum
 
 func (f *volumeFixture) newPVC(name string) *corev1.PersistentVolumeClaim {
 	return &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: f.cluster.Namespace, Name: name, Labels: resource.CacheLabels(f.cluster.Name),
-			Annotations: map[string]string{v1alpha1.AnnotationFormed: "c1"}, OwnerReferences: resource.VolumeOwnerRefs(f.cluster),
-		},
+		Namespace: f.cluster.Namespace, Name: name, Labels: resource.CacheLabels(f.cluster.Name),
+		Annotations: map[string]string{v1alpha1.AnnotationFormed: "c1"}, OwnerReferences: resource.VolumeOwnerRefs(f.cluster),
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 			Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: f.cluster.Spec.Storage.Size}},

@@ -8,8 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -76,14 +74,14 @@ func (b *bench) newBackupBench(ctx context.Context) (*backupBench, error) {
 // the default, because the large values would otherwise use a lot of memory.
 func withLargeDatabase(c *v1alpha1.EtcdCluster) {
 	c.Spec.Storage.Size = resource.MustParse(databaseVolumeSize)
-	c.Spec.Etcd.QuotaBackend = ptr.To(resource.MustParse("3Gi"))
-	c.Spec.Etcd.SnapshotCount = ptr.To[int64](500)
+	c.Spec.Etcd.QuotaBackend = new(resource.MustParse("3Gi"))
+	c.Spec.Etcd.SnapshotCount = new(int64(500))
 	c.Spec.Etcd.ExtraConfig = map[string]string{"snapshot-catchup-entries": "100"}
 }
 
 func newPVC(name, size string) *corev1.PersistentVolumeClaim {
 	return &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: namespace},
+		Name: name, Namespace: namespace,
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 			Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse(size)}},

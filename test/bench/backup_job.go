@@ -14,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -53,7 +52,7 @@ const unlimitedRate = "1Ti"
 func (d *backupBench) runBackup(ctx context.Context, name, maxBytesPerSecond string) (backupResult, error) {
 	settings := v1alpha1.BackupTemplate{Compression: v1alpha1.CompressionNone}
 	if maxBytesPerSecond != "" {
-		settings.MaxBytesPerSecond = ptr.To(resource.MustParse(maxBytesPerSecond))
+		settings.MaxBytesPerSecond = new(resource.MustParse(maxBytesPerSecond))
 	}
 	if _, err := d.completeBackup(ctx, name, settings); err != nil {
 		return backupResult{}, err
@@ -82,7 +81,7 @@ func (d *backupBench) runDefaultBackup(ctx context.Context, name string) (result
 
 // completeBackup creates an EtcdBackup, waits until it is complete, and makes it the lastBackup.
 func (d *backupBench) completeBackup(ctx context.Context, name string, settings v1alpha1.BackupTemplate) (*v1alpha1.EtcdBackup, error) {
-	backup := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: namespace}}
+	backup := &v1alpha1.EtcdBackup{Name: name, Namespace: namespace}
 	backup.Spec = v1alpha1.EtcdBackupSpec{ClusterName: d.cluster.name(), StoreName: storeName, BackupTemplate: settings}
 	if err := d.b.Create(ctx, backup); err != nil {
 		return nil, err

@@ -33,7 +33,7 @@ func (d *backupBench) createStore(ctx context.Context, edits ...func(*v1alpha1.E
 	}}
 	pod.Labels, pod.Spec.TerminationGracePeriodSeconds = selector, new(int64(0))
 
-	store := &v1alpha1.EtcdBackupStore{ObjectMeta: metav1.ObjectMeta{Name: storeName, Namespace: namespace}}
+	store := &v1alpha1.EtcdBackupStore{Name: storeName, Namespace: namespace}
 	store.Spec.URL, store.Spec.SecretName = storeserver.DistantURL, bucketName
 	for _, edit := range edits {
 		edit(store)

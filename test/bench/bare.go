@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/internal/lib/pki"
 )
@@ -74,25 +73,25 @@ func bareStatefulSet(name, image string, members int) *appsv1.StatefulSet {
 	return &appsv1.StatefulSet{
 		ObjectMeta: bareMeta(name, name),
 		Spec: appsv1.StatefulSetSpec{
-			Replicas: ptr.To(int32(members)), ServiceName: name + "-peers",
+			Replicas: new(int32(members)), ServiceName: name + "-peers",
 			Selector:            &metav1.LabelSelector{MatchLabels: bareLabels(name)},
 			PodManagementPolicy: appsv1.ParallelPodManagement,
 			VolumeClaimTemplates: []corev1.PersistentVolumeClaim{{
-				ObjectMeta: metav1.ObjectMeta{Name: "data"},
+				Name: "data",
 				Spec: corev1.PersistentVolumeClaimSpec{
 					AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 					Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse(volumeSize)}},
 				},
 			}},
-			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: bareLabels(name)}, Spec: barePodSpec(name, image, members)},
+			Template: corev1.PodTemplateSpec{Labels: bareLabels(name), Spec: barePodSpec(name, image, members)},
 		},
 	}
 }
 
 func barePodSpec(name, image string, members int) corev1.PodSpec {
 	return corev1.PodSpec{
-		AutomountServiceAccountToken: ptr.To(false),
-		EnableServiceLinks:           ptr.To(false),
+		AutomountServiceAccountToken: new(false),
+		EnableServiceLinks:           new(false),
 		SecurityContext:              podSecurityContext(),
 		TopologySpreadConstraints: []corev1.TopologySpreadConstraint{{
 			TopologyKey: corev1.LabelHostname, MaxSkew: 1, WhenUnsatisfiable: corev1.DoNotSchedule,
@@ -117,7 +116,7 @@ func barePodSpec(name, image string, members int) corev1.PodSpec {
 			},
 		}},
 		Volumes: []corev1.Volume{{Name: "tls", VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
-			SecretName: pki.MemberTLS.SecretName(name), DefaultMode: ptr.To[int32](0o440),
+			SecretName: pki.MemberTLS.SecretName(name), DefaultMode: new(int32(0o440)),
 		}}}},
 	}
 }
@@ -147,14 +146,14 @@ func bareArgs(name string, count int) []string {
 
 func podSecurityContext() *corev1.PodSecurityContext {
 	return &corev1.PodSecurityContext{
-		RunAsNonRoot: ptr.To(true), RunAsUser: ptr.To[int64](nonRootID), RunAsGroup: ptr.To[int64](nonRootID), FSGroup: ptr.To[int64](nonRootID),
+		RunAsNonRoot: new(true), RunAsUser: new(int64(nonRootID)), RunAsGroup: new(int64(nonRootID)), FSGroup: new(int64(nonRootID)),
 		SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
 	}
 }
 
 func containerSecurityContext() *corev1.SecurityContext {
 	return &corev1.SecurityContext{
-		AllowPrivilegeEscalation: ptr.To(false), ReadOnlyRootFilesystem: ptr.To(true),
+		AllowPrivilegeEscalation: new(false), ReadOnlyRootFilesystem: new(true),
 		Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
 	}
 }

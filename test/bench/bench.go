@@ -89,9 +89,9 @@ func (b *bench) setUp(ctx context.Context) error {
 	if err := b.deleteNamespace(ctx); err != nil {
 		return err
 	}
-	return b.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{
+	return b.Create(ctx, &corev1.Namespace{
 		Name: namespace, Labels: map[string]string{"pod-security.kubernetes.io/enforce": "restricted"},
-	}})
+	})
 }
 
 // tearDown deletes the benchmark namespace, even if the run was interrupted.
@@ -104,7 +104,7 @@ func (b *bench) tearDown() {
 }
 
 func (b *bench) deleteNamespace(ctx context.Context) error {
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}
+	ns := &corev1.Namespace{Name: namespace}
 	if err := b.Delete(ctx, ns); err != nil && !apierrors.IsNotFound(err) {
 		return fmt.Errorf("delete namespace: %w", err)
 	}

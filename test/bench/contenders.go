@@ -22,7 +22,7 @@ func (quorateCluster) name() string { return "quorate" }
 
 func (c quorateCluster) newEtcdCluster(b *bench) *v1alpha1.EtcdCluster {
 	cluster := &v1alpha1.EtcdCluster{
-		ObjectMeta: metav1.ObjectMeta{Name: c.name(), Namespace: namespace},
+		Name: c.name(), Namespace: namespace,
 		Spec: v1alpha1.EtcdClusterSpec{
 			Replicas: replicas,
 			Version:  b.options.etcdVersion,

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // measureIdleWrites counts the write requests that the API server handles while the cluster is in steady state. The
@@ -62,7 +61,7 @@ func (b *bench) printIdleWrites(ctx context.Context, name string, duration time.
 // newCanary returns an object whose creation proves that the metrics count writes. That write is subtracted from the
 // result.
 func newCanary() *corev1.ConfigMap {
-	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{GenerateName: "canary-", Namespace: namespace}}
+	return &corev1.ConfigMap{GenerateName: "canary-", Namespace: namespace}
 }
 
 const canaryWrite = "POST configmaps"

@@ -49,7 +49,7 @@ func (b *bench) measureInstall(ctx context.Context) error {
 		}
 		// Helm removes the operator's permissions before it can release its Lease. The next round would wait for the
 		// Lease to expire, unlike a first installation.
-		if err := b.Delete(ctx, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "quorate-operator"}}); err != nil {
+		if err := b.Delete(ctx, &coordinationv1.Lease{Namespace: namespace, Name: "quorate-operator"}); err != nil {
 			return err
 		}
 		if err := b.waitForDeletion(ctx, i.name()); err != nil {

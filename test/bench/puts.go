@@ -10,8 +10,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -154,9 +152,9 @@ func (b *bench) newLoadPod(podName string, clusters, args []string) *corev1.Pod 
 		}})
 	}
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: podName, Namespace: namespace},
+		Name: podName, Namespace: namespace,
 		Spec: corev1.PodSpec{
-			RestartPolicy: corev1.RestartPolicyNever, AutomountServiceAccountToken: ptr.To(false),
+			RestartPolicy: corev1.RestartPolicyNever, AutomountServiceAccountToken: new(false),
 			SecurityContext: podSecurityContext(), Containers: []corev1.Container{container}, Volumes: volumes,
 		},
 	}

@@ -7,7 +7,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -32,14 +31,14 @@ func (d *backupBench) measureRecovery(ctx context.Context) error {
 func (s *benchCluster) loseQuorum(ctx context.Context) error {
 	allowDeletion := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"metadata":{"annotations":{%q:"true"}}}`, v1alpha1.AnnotationAllowDeletion))
 	for ordinal := 1; ordinal < replicas; ordinal++ {
-		pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: memberPVCName(s.name(), ordinal), Namespace: namespace}}
+		pvc := &corev1.PersistentVolumeClaim{Name: memberPVCName(s.name(), ordinal), Namespace: namespace}
 		if err := s.b.Patch(ctx, pvc, allowDeletion); err != nil {
 			return err
 		}
 		if err := s.b.Delete(ctx, pvc); err != nil {
 			return err
 		}
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: s.memberName(ordinal), Namespace: namespace}}
+		pod := &corev1.Pod{Name: s.memberName(ordinal), Namespace: namespace}
 		if err := s.b.Delete(ctx, pod); err != nil {
 			return err
 		}
@@ -57,7 +56,7 @@ func (s *benchCluster) recoverFromSurvivor(ctx context.Context) error {
 
 // completeRestore applies an EtcdRestore for the current timeline, and waits until all members are back.
 func (s *benchCluster) completeRestore(ctx context.Context, spec v1alpha1.EtcdRestoreSpec) error {
-	restore := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: "restore-" + s.object.Status.ClusterID, Namespace: namespace}, Spec: spec}
+	restore := &v1alpha1.EtcdRestore{Name: "restore-" + s.object.Status.ClusterID, Namespace: namespace, Spec: spec}
 	restore.Spec.ClusterName, restore.Spec.ReplacesClusterID = s.name(), s.object.Status.ClusterID
 	if err := s.b.Create(ctx, restore); err != nil {
 		return err

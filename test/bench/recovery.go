@@ -14,7 +14,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -97,7 +96,7 @@ func (r *recoveryBench) createKeys(ctx context.Context) (storeKeys, error) {
 	defer func() { _ = os.RemoveAll(dir) }()
 
 	keys, err := writeStoreKeys(dir)
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: recoveryKeys, Namespace: namespace}, Data: map[string][]byte{}}
+	secret := &corev1.Secret{Name: recoveryKeys, Namespace: namespace, Data: map[string][]byte{}}
 	for _, name := range []string{backupformat.KeyRecipients, backupformat.KeyIdentities, backupformat.KeyPrivateKey} {
 		if err == nil {
 			secret.Data[name], err = os.ReadFile(filepath.Join(dir, name))

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // measureReplace deletes the PVC and the pod of one member at a time, and measures how long the member takes to return
@@ -55,11 +54,11 @@ func (s *benchCluster) replaceMember(ctx context.Context, ordinal int) (float64,
 		return 0, fmt.Errorf("%s has no ID: %s", name, s.describeStatus())
 	}
 	start := time.Now()
-	pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: memberPVCName(s.name(), ordinal), Namespace: namespace}}
+	pvc := &corev1.PersistentVolumeClaim{Name: memberPVCName(s.name(), ordinal), Namespace: namespace}
 	if err := s.b.Delete(ctx, pvc); err != nil {
 		return 0, err
 	}
-	if err := s.b.Delete(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: namespace}}); err != nil {
+	if err := s.b.Delete(ctx, &corev1.Pod{Name: name, Namespace: namespace}); err != nil {
 		return 0, err
 	}
 	err := waitUntil(ctx, name+" is a voter with a new ID", func() (bool, error) {

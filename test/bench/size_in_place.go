@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -23,7 +22,7 @@ func (s *sizeBench) restoreInPlace(ctx context.Context, r *sizeResult) error {
 
 // restoreToTime starts an archive, and measures the return to a moment after its first backup.
 func (s *sizeBench) restoreToTime(ctx context.Context, r *sizeResult) error {
-	schedule := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Name: s.newName(), Namespace: namespace}}
+	schedule := &v1alpha1.EtcdBackupSchedule{Name: s.newName(), Namespace: namespace}
 	schedule.Spec = v1alpha1.EtcdBackupScheduleSpec{
 		ClusterName: s.cluster.name(), StoreName: storeName, Schedule: "0 0 1 1 *", Immediate: true, Archive: &v1alpha1.Archive{},
 	}

@@ -173,7 +173,7 @@ func (s *sizeBench) backUp(ctx context.Context, r *sizeResult) error {
 		backup, err := s.runDefaultBackup(ctx, name)
 		if err != nil {
 			// Its Job must not keep running during the next operations.
-			object := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: namespace}}
+			object := &v1alpha1.EtcdBackup{Name: name, Namespace: namespace}
 			return errors.Join(err, s.b.saveLogs(ctx, s.logDir(r.GiB, "failed-backup"), r.StartTime), s.b.Delete(ctx, object))
 		}
 		r.Bytes, r.Detail = backup.Plain.Size, fmt.Sprintf("%.0f MiB stored", toMiB(backup.Stored.Size))

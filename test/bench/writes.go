@@ -14,7 +14,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -63,7 +62,7 @@ func (b *bench) measureBackupDisturbance(ctx context.Context) error {
 func bindToDirectory(pvc *corev1.PersistentVolumeClaim, dir string) *corev1.PersistentVolume {
 	pvc.Spec.StorageClassName, pvc.Spec.VolumeName = new(""), filepath.Base(dir)
 	return &corev1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: pvc.Spec.VolumeName},
+		Name: pvc.Spec.VolumeName,
 		Spec: corev1.PersistentVolumeSpec{
 			AccessModes: pvc.Spec.AccessModes, Capacity: pvc.Spec.Resources.Requests.DeepCopy(),
 			PersistentVolumeSource: corev1.PersistentVolumeSource{Local: &corev1.LocalVolumeSource{Path: dir}},

@@ -11,7 +11,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
@@ -89,11 +88,11 @@ func TestAdmissionAgrees(t *testing.T) {
 			}
 			// The admission plugin sees quotas in creation order, so all are enforced once this one is.
 			ns.createQuota("last", corev1.ResourceList{corev1.ResourceConfigMaps: {}})
-			ns.waitForDryRun(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: ns.name, Name: "any"}}, "exceeded quota")
+			ns.waitForDryRun(&corev1.ConfigMap{Namespace: ns.name, Name: "any"}, "exceeded quota")
 			if tc.limitRange != "" {
 				ns.createLimitRange(tc.limitRange)
 			}
-			sts := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: ns.name, Name: "demo"}}
+			sts := &appsv1.StatefulSet{Namespace: ns.name, Name: "demo"}
 			sts.Spec.Template.Spec = ns.newGatedPod("", tc).Spec
 			eventually(t, mediumTimeout, fmt.Sprintf("the check says %q", tc.want), func(ctx context.Context) error {
 				v, err := admission.Checker{APIReader: testEnv, DryRun: testEnv}.Check(ctx, sts, oldPods)

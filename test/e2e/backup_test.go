@@ -12,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -27,7 +26,7 @@ type backup struct {
 // createBackup creates an EtcdBackup of the cluster and does not wait for it.
 func (c *cluster) createBackup(name, storeName string, options ...func(*v1alpha1.EtcdBackup)) *backup {
 	c.t.Helper()
-	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	b := &v1alpha1.EtcdBackup{Name: name}
 	b.Spec.ClusterName, b.Spec.StoreName = c.name, storeName
 	for _, option := range options {
 		option(b)
@@ -180,7 +179,7 @@ func TestBackupVolume(t *testing.T) {
 
 func newBackupPVC() *corev1.PersistentVolumeClaim {
 	return &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Name: "backups"},
+		Name: "backups",
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 			Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")}},
@@ -221,8 +220,8 @@ func TestBackupEncrypted(t *testing.T) {
 
 func newAgeSecret(name, recipient, identity string) *corev1.Secret {
 	return &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
-		Data:       map[string][]byte{"recipients": []byte(recipient + "\n"), "identities": []byte(identity + "\n")},
+		Name: name,
+		Data: map[string][]byte{"recipients": []byte(recipient + "\n"), "identities": []byte(identity + "\n")},
 	}
 }
 

@@ -40,7 +40,7 @@ func withEncryption(secret string) backupStoreOption {
 }
 
 func newBackupStore(name, url string, options ...backupStoreOption) *v1alpha1.EtcdBackupStore {
-	s := &v1alpha1.EtcdBackupStore{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: v1alpha1.EtcdBackupStoreSpec{URL: url}}
+	s := &v1alpha1.EtcdBackupStore{Name: name, Spec: v1alpha1.EtcdBackupStoreSpec{URL: url}}
 	for _, option := range options {
 		option(&s.Spec)
 	}
@@ -89,7 +89,7 @@ func (ns *namespace) copySecret(name string) *corev1.Secret {
 	ns.t.Helper()
 	secret := &corev1.Secret{}
 	ns.read(name, secret)
-	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: secret.Data}
+	return &corev1.Secret{Name: name, Data: secret.Data}
 }
 
 // waitForBackupAfter waits until the last backup of a schedule is complete, and is not the one named previous, which may be empty.

@@ -54,7 +54,7 @@ func testLateDuringBootstrap(t *testing.T) {
 	before := c.waitFor("has a bootstrap record", checkBootstrapRecorded)
 	op.stop()
 	quota := ns.createMemberQuota(2)
-	ns.remove(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: c.memberName(2)}}, client.GracePeriodSeconds(0))
+	ns.remove(&corev1.Pod{Name: c.memberName(2)}, client.GracePeriodSeconds(0))
 	op.restartWithoutCrash()
 	c.waitFor("has formed without its last member", func(o *v1alpha1.EtcdCluster) error {
 		if o.Status.ClusterID == "" || o.Status.Quorum != "2/3" {
@@ -90,7 +90,7 @@ func (ns *namespace) createMemberQuota(members int64) *corev1.ResourceQuota {
 // createQuota creates a ResourceQuota and waits until it is enforced.
 func (ns *namespace) createQuota(name string, hard corev1.ResourceList) *corev1.ResourceQuota {
 	ns.t.Helper()
-	return ns.enforceQuota(&corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.ResourceQuotaSpec{Hard: hard}})
+	return ns.enforceQuota(&corev1.ResourceQuota{Name: name, Spec: corev1.ResourceQuotaSpec{Hard: hard}})
 }
 
 func (ns *namespace) enforceQuota(quota *corev1.ResourceQuota) *corev1.ResourceQuota {

@@ -34,7 +34,7 @@ func newCASecret(t *testing.T, name string) *corev1.Secret {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Type: corev1.SecretTypeTLS, Data: content}
+	return &corev1.Secret{Name: name, Type: corev1.SecretTypeTLS, Data: content}
 }
 
 func caIssuerSpec(secret string) map[string]any {

@@ -11,7 +11,6 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/test/promise"
 )
@@ -39,7 +38,7 @@ func smallCPURequest() corev1.ResourceRequirements {
 func (c *cluster) newClientPod(name string, args ...string) *corev1.Pod {
 	disabled, gracePeriod := false, int64(1)
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Name: name,
 		Spec: corev1.PodSpec{
 			RestartPolicy:                 corev1.RestartPolicyNever,
 			AutomountServiceAccountToken:  &disabled,
@@ -146,7 +145,7 @@ func (w *writer) verify(client *clientv3.Client) {
 	if err != nil {
 		w.c.t.Fatalf("read the writer's log: %v", err)
 	}
-	w.c.remove(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: w.pod}})
+	w.c.remove(&corev1.Pod{Name: w.pod})
 	got, err := client.Get(callContext(w.c.t), w.keyPrefix+"/", clientv3.WithPrefix(), clientv3.WithKeysOnly())
 	if err != nil {
 		w.c.t.Fatalf("read the writer's keys: %v", err)

@@ -35,7 +35,7 @@ type clusterOption func(*v1alpha1.EtcdCluster)
 func newEtcdCluster(name string, replicas int32, options ...clusterOption) *v1alpha1.EtcdCluster {
 	size := kresource.MustParse("1Gi")
 	c := &v1alpha1.EtcdCluster{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Name: name,
 		Spec: v1alpha1.EtcdClusterSpec{
 			Replicas: replicas,
 			Version:  etcdVersion,

@@ -123,7 +123,7 @@ func (c *cluster) copyTo(dir string) (restore func(*namespace)) {
 // createLocalPVC creates a PVC from the template, bound to a new PersistentVolume that is backed by a local directory.
 func (ns *namespace) createLocalPVC(dir string, template corev1.PersistentVolumeClaim) {
 	ns.t.Helper()
-	volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: ns.name + "-" + template.Name}}
+	volume := &corev1.PersistentVolume{Name: ns.name + "-" + template.Name}
 	volume.Spec.Capacity, volume.Spec.AccessModes = template.Status.Capacity, template.Spec.AccessModes
 	volume.Spec.StorageClassName = *template.Spec.StorageClassName
 	volume.Spec.Local = &corev1.LocalVolumeSource{Path: dir}
@@ -138,8 +138,8 @@ func (ns *namespace) createLocalPVC(dir string, template corev1.PersistentVolume
 	}
 	deleteOnCleanup(ns.t, volume)
 	pvc := &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Name: template.Name, Labels: template.Labels, Annotations: template.Annotations},
-		Spec:       template.Spec,
+		Name: template.Name, Labels: template.Labels, Annotations: template.Annotations,
+		Spec: template.Spec,
 	}
 	// Drop the Kubernetes annotations, which mark the PVC as already bound.
 	maps.DeleteFunc(pvc.Annotations, func(key, _ string) bool { return !strings.HasPrefix(key, v1alpha1.GroupName) })

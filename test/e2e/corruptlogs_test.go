@@ -17,7 +17,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -122,6 +121,6 @@ func (c *cluster) restoreFromDatabase() {
 	c.t.Helper()
 	restore := cure.Follow(c.t, advice.RestoreFromDatabase).Reached(readMessage(c.object(), v1alpha1.ConditionStalled))
 	created, _, _ := strings.Cut(c.runPrinted(restore.Command()), " ")
-	c.waitForRestoreReason(&v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: path.Base(created)}}, string(reason.Complete))
+	c.waitForRestoreReason(&v1alpha1.EtcdRestore{Name: path.Base(created)}, string(reason.Complete))
 	restore.Cured(readyCondition(c.waitForReady()).Reason)
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -16,9 +15,9 @@ import (
 func TestNormalizeIDs(t *testing.T) {
 	t.Parallel()
 	normalizePVC := func(clusterID, member string) map[string][]string {
-		return normalizeObjects([]client.Object{&corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{
+		return normalizeObjects([]client.Object{&corev1.PersistentVolumeClaim{
 			Name: "data-demo-0", Annotations: map[string]string{"formed": clusterID, "member": member, "again": clusterID},
-		}}}, "here")
+		}}, "here")
 	}
 	want := normalizePVC("cdbf3403e90b1617", "62fbd4a79803ed2d")
 	for _, id := range []string{"1234567890123456", "123456789012e345", "0000000000000017"} {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -158,7 +157,7 @@ func recoverFromNoSpace(c *cluster) {
 // setUpExpandableCluster creates a cluster with expandable volumes. It sets the backend quota explicitly, because the
 // default depends on the volume size, and the StatefulSet may be re-created before or after the expansion.
 func setUpExpandableCluster(c *cluster) {
-	quota := func(o *v1alpha1.EtcdCluster) { o.Spec.Etcd.QuotaBackend = ptr.To(resource.MustParse("256Mi")) }
+	quota := func(o *v1alpha1.EtcdCluster) { o.Spec.Etcd.QuotaBackend = new(resource.MustParse("256Mi")) }
 	c.createForSweep(withStorageClass(c.createStorageClass("grows", true)), quota)
 }
 

@@ -10,7 +10,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -39,7 +38,7 @@ func testRecreateImmediately(t *testing.T) {
 	}
 	setFinalizers(`["quorate.dev/test"]`)
 	kubectl(t, "-n", ns.name, "delete", "etcd", c.name)
-	sts := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: ns.name, Name: c.name}}
+	sts := &appsv1.StatefulSet{Namespace: ns.name, Name: c.name}
 	ns.waitForDeletion(sts)
 	c = ns.createCluster("demo", 1)
 	for n := range 40 {
@@ -68,7 +67,7 @@ func testDeleteRetainsVolumes(t *testing.T) {
 		}
 	}
 	for _, name := range []string{"demo-member-tls", "demo-operator-tls", "demo-client-tls", "demo-wal-tls"} {
-		ns.waitForDeletion(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}})
+		ns.waitForDeletion(&corev1.Secret{Name: name})
 	}
 	after := ns.createReadyCluster("demo", 3).waitForReady()
 	if after.Status.ClusterID != before.Status.ClusterID {
@@ -124,10 +123,10 @@ func TestUninstall(t *testing.T) {
 	c.deletePod(c.memberName(1))
 	c.assertHashesEqual()
 	c.delete()
-	ns.waitForDeletion(&corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "demo-client"}})
+	ns.waitForDeletion(&corev1.Service{Name: "demo-client"})
 	// The second cluster still exists when its namespace is deleted.
 	other.object()
-	nsObject := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns.name}}
+	nsObject := &corev1.Namespace{Name: ns.name}
 	if err := testEnv.Delete(callContext(t), nsObject); err != nil {
 		t.Fatal(err)
 	}

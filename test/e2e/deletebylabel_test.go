@@ -60,7 +60,7 @@ func testDeleteByLabelRescue(t *testing.T) {
 	c.waitForPVCsMarked(c.waitForReady())
 	keys, before := c.writeKeys("before", 20), c.identities().memberIDs
 	for _, name := range c.volumeNames() {
-		volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: name}}
+		volume := &corev1.PersistentVolume{Name: name}
 		t.Cleanup(func() {
 			updateClusterScoped(t, volume, func() { volume.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimDelete })
 		})

@@ -68,8 +68,8 @@ func (c *cluster) bindPodToNode(ordinal int, node string) *corev1.PersistentVolu
 		metav1.SetMetaDataAnnotation(&pvc.ObjectMeta, "volume.kubernetes.io/selected-node", node)
 	})
 	binding := &corev1.Binding{
-		ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name},
-		Target:     corev1.ObjectReference{Kind: "Node", Name: node},
+		Namespace: pod.Namespace, Name: pod.Name,
+		Target: corev1.ObjectReference{Kind: "Node", Name: node},
 	}
 	must(c.t, testEnv.SubResource("binding").Create(callContext(c.t), pod, binding))
 	return pvc

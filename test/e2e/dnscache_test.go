@@ -86,7 +86,7 @@ func outlastLease(t *testing.T, client *clientv3.Client, seconds int64) {
 // evictWhenAllowed returns once the new pod is ready.
 func (c *cluster) evictWhenAllowed(pod string) {
 	c.t.Helper()
-	uid, eviction := c.namespace.pod(pod).UID, &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace.name, Name: pod}}
+	uid, eviction := c.namespace.pod(pod).UID, &policyv1.Eviction{Namespace: c.namespace.name, Name: pod}
 	eventually(c.t, longTimeout, "the eviction of "+pod, func(ctx context.Context) error {
 		evict := testEnv.clientset.CoreV1().RESTClient().Post().Namespace(c.namespace.name).Resource("pods").Name(pod).SubResource("eviction")
 		return evict.Body(eviction).MaxRetries(0).Do(ctx).Error()

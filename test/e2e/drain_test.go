@@ -60,7 +60,7 @@ func TestDrainDuringRemoval(t *testing.T) {
 		return len(voters) == 2
 	}
 	eviction := &policyv1.Eviction{
-		ObjectMeta:    metav1.ObjectMeta{Namespace: c.namespace.name, Name: c.memberName(1)},
+		Namespace: c.namespace.name, Name: c.memberName(1),
 		DeleteOptions: &metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}},
 	}
 	kubectl(t, "-n", c.namespace.name, "annotate", "etcd", c.name, v1alpha1.AnnotationReplace+"="+before.memberIDs[c.memberName(2)])

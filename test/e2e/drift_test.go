@@ -32,14 +32,14 @@ func TestDrift(t *testing.T) {
 	c := ns.createReadyCluster("demo", 3, withOperator(op.identity()))
 	id, pods, keys := c.waitForReady().Status.ClusterID, c.pods(), c.writeKeys("before", 5)
 	for _, object := range []client.Object{
-		&appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Name: "demo"}},
-		&corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "demo-peers"}},
-		&corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "demo-client"}},
-		&policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Name: "demo"}},
-		&networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Name: "demo"}},
-		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-member-tls"}},
-		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-operator-tls"}},
-		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-client-tls"}},
+		&appsv1.StatefulSet{Name: "demo"},
+		&corev1.Service{Name: "demo-peers"},
+		&corev1.Service{Name: "demo-client"},
+		&policyv1.PodDisruptionBudget{Name: "demo"},
+		&networkingv1.NetworkPolicy{Name: "demo"},
+		&corev1.Secret{Name: "demo-member-tls"},
+		&corev1.Secret{Name: "demo-operator-tls"},
+		&corev1.Secret{Name: "demo-client-tls"},
 	} {
 		ns.assertRecreated(object)
 	}

@@ -59,7 +59,7 @@ func (b *browser) assertSecretProtected(ns *namespace) (key string) {
 	b.t.Helper()
 	const value = "nobody may read this"
 	ns.create(&corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: "hidden", Annotations: map[string]string{corev1.LastAppliedConfigAnnotation: value}},
+		Name: "hidden", Annotations: map[string]string{corev1.LastAppliedConfigAnnotation: value},
 		StringData: map[string]string{"password": value},
 	})
 	key = "/registry/secrets/" + ns.name + "/hidden"
@@ -173,9 +173,9 @@ func (b *browser) assertDeploymentWatched(ns *namespace) {
 	b.tab.WaitForText("Live")
 	labels := map[string]string{"app": "hello"}
 	replicas, gracePeriod := int32(2), int64(1)
-	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Name: "hello"}, Spec: appsv1.DeploymentSpec{
+	d := &appsv1.Deployment{Name: "hello", Spec: appsv1.DeploymentSpec{
 		Replicas: &replicas, Selector: &metav1.LabelSelector{MatchLabels: labels},
-		Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: corev1.PodSpec{
+		Template: corev1.PodTemplateSpec{Labels: labels, Spec: corev1.PodSpec{
 			TerminationGracePeriodSeconds: &gracePeriod,
 			Containers: []corev1.Container{{
 				Name: "pause", Image: "quorate.local/pause:1", ImagePullPolicy: corev1.PullNever, SecurityContext: restrictedSecurityContext(),

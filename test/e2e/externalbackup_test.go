@@ -25,7 +25,7 @@ func TestExternalBackup(t *testing.T) {
 	version, err := etcd.ParseVersion(source.Spec.Version)
 	must(t, err)
 	certs.Data["endpoints"], certs.Data["stores"] = []byte(endpoint), []byte(pvcStore)
-	ns.create(newBackupPVC(), newPVCStore(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "kube"}, Data: certs.Data})
+	ns.create(newBackupPVC(), newPVCStore(), &corev1.Secret{Name: "kube", Data: certs.Data})
 	c.createSchedule("rare", "0 0 29 2 *", pvcStore, func(o *v1alpha1.EtcdBackupSchedule) {
 		o.Spec.ClusterName, o.Spec.External = "", &v1alpha1.ExternalEtcd{Endpoints: []string{endpoint}, SecretName: "kube", VerifyWith: version.Line()}
 		o.Spec.Immediate, o.Spec.Template.Verification = true, v1alpha1.VerificationRestore

@@ -15,7 +15,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -99,7 +98,7 @@ func (c *cluster) forceDeletePods(names ...string) {
 	c.t.Helper()
 	oldPods := c.pods()
 	for _, name := range names {
-		c.remove(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}}, client.GracePeriodSeconds(0))
+		c.remove(&corev1.Pod{Name: name}, client.GracePeriodSeconds(0))
 	}
 	for _, name := range names {
 		c.waitForPod(name, "is re-created", func(p *corev1.Pod) error {

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
@@ -61,7 +60,7 @@ func TestStatusForGitOps(t *testing.T) {
 	recorder.waitForTransitions("EtcdRestore/preview", inProgress, current)
 	c.createRestore("missing", "impossible")
 	recorder.waitForTransitions("EtcdRestore/impossible", inProgress, failed)
-	ns.remove(&v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: "impossible"}})
+	ns.remove(&v1alpha1.EtcdRestore{Name: "impossible"})
 	c.createRestore("first", "back")
 	recorder.waitForTransitions("EtcdRestore/back", inProgress, current)
 	recorder.waitForTransitions("EtcdBackup/"+ns.waitForFirstBackup("yearly"), inProgress, current) // of the new timeline
@@ -77,7 +76,7 @@ func TestStatusForGitOps(t *testing.T) {
 
 	// Without the cluster, the schedule waits again instead of failing, because it may have been applied first.
 	ns.remove(c.object())
-	ns.waitForDeletion(&v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: "demo"}})
+	ns.waitForDeletion(&v1alpha1.EtcdCluster{Name: "demo"})
 	recorder.waitForTransitions("EtcdBackupSchedule/yearly", inProgress)
 }
 

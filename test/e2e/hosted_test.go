@@ -76,7 +76,7 @@ func (c *cluster) startTenant(name string) *issuedUser {
 func createConfigMapIn(t testing.TB, clientset *kubernetes.Clientset, name string) {
 	t.Helper()
 	eventually(t, longTimeout, "create "+name, func(ctx context.Context) error {
-		_, err := clientset.CoreV1().ConfigMaps("default").Create(ctx, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{})
+		_, err := clientset.CoreV1().ConfigMaps("default").Create(ctx, &corev1.ConfigMap{Name: name}, metav1.CreateOptions{})
 		return client.IgnoreAlreadyExists(err)
 	})
 }

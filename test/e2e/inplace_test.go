@@ -93,7 +93,7 @@ func TestQuotaAfterThePod(t *testing.T) {
 func TestResizeBeyondLimitRange(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
-	ns.create(&corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Name: "small"}, Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{
+	ns.create(&corev1.LimitRange{Name: "small", Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{
 		{Type: corev1.LimitTypeContainer, Max: corev1.ResourceList{corev1.ResourceMemory: kresource.MustParse("512Mi")}},
 	}}})
 	c := ns.createReadyCluster("demo", 1, withSmallRequests)

@@ -14,7 +14,6 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	eventsv1 "k8s.io/api/events/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/advice"
@@ -112,7 +111,7 @@ func TestDefragment(t *testing.T) {
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, func(o *v1alpha1.EtcdCluster) {
 		o.Spec.Maintenance.Defragmentation = v1alpha1.Defragmentation{
-			Policy: v1alpha1.DefragmentWhenFull, FreePercent: ptr.To[int32](50), MinFree: ptr.To(resource.MustParse("8Mi")),
+			Policy: v1alpha1.DefragmentWhenFull, FreePercent: new(int32(50)), MinFree: new(resource.MustParse("8Mi")),
 		}
 	})
 	client := c.client()
@@ -174,7 +173,7 @@ func withCompaction(policy v1alpha1.CompactionPolicy) clusterOption {
 }
 
 func withBackendQuota(size string) clusterOption {
-	return func(o *v1alpha1.EtcdCluster) { o.Spec.Etcd.QuotaBackend = ptr.To(resource.MustParse(size)) }
+	return func(o *v1alpha1.EtcdCluster) { o.Spec.Etcd.QuotaBackend = new(resource.MustParse(size)) }
 }
 
 // fillDatabase overwrites keyCount keys repeatedly until etcd has no space left.

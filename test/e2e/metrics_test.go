@@ -96,7 +96,7 @@ func forwardMetricsPort(t *testing.T) string {
 // createServiceAccount creates a ServiceAccount and returns a token for it.
 func (ns *namespace) createServiceAccount(name string) string {
 	ns.t.Helper()
-	ns.create(&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: name}})
+	ns.create(&corev1.ServiceAccount{Name: name})
 	request := &authenticationv1.TokenRequest{}
 	response, err := testEnv.clientset.CoreV1().ServiceAccounts(ns.name).CreateToken(callContext(ns.t), name, request, metav1.CreateOptions{})
 	if err != nil {
@@ -109,9 +109,9 @@ func (ns *namespace) createServiceAccount(name string) string {
 func (ns *namespace) grantMetricsAccess(account string) {
 	ns.t.Helper()
 	binding := &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: ns.name},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "quorate-metrics-reader"},
-		Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Name: account, Namespace: ns.name}},
+		Name:     ns.name,
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "quorate-metrics-reader"},
+		Subjects: []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Name: account, Namespace: ns.name}},
 	}
 	if err := testEnv.Create(callContext(ns.t), binding); err != nil {
 		ns.t.Fatal(err)

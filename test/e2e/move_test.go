@@ -191,7 +191,7 @@ func (ns *namespace) createTLSSecretsForMove() *v1alpha1.SecretReferences {
 		"new-peer":   {pki.KeyCert: issued["peer.crt"], pki.KeyPrivateKey: issued["peer.key"], pki.KeyBundle: issued["peer-ca.crt"]},
 		"new-server": {pki.KeyCert: issued["server.crt"], pki.KeyPrivateKey: issued["server.key"], pki.KeyBundle: issued["client-ca.crt"]},
 	} {
-		ns.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: data})
+		ns.create(&corev1.Secret{Name: name, Data: data})
 	}
 	return &v1alpha1.SecretReferences{Peer: "new-peer", Server: "new-server", Client: "etcd-client-tls"}
 }

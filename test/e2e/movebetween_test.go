@@ -199,7 +199,7 @@ func (s *site) startSecondKubernetes() *environment {
 		s.create(credentials, keys)
 		eventually(t, longTimeout, "the second operator runs", func(context.Context) error { return checkPrerequisites(second) })
 		server.create(server.service(), &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Name: "relay", Labels: service.Spec.Selector}, Spec: corev1.PodSpec{Containers: []corev1.Container{relay}},
+			Name: "relay", Labels: service.Spec.Selector, Spec: corev1.PodSpec{Containers: []corev1.Container{relay}},
 		})
 		server.waitForPod("relay", "is ready", checkPodReady)
 	})

@@ -15,7 +15,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -175,7 +174,7 @@ func (m *bitnamiMove) assertOldNamesServeTarget(podPrefix string) {
 // deleteOldData follows the last step of docs/after-move.md, which comes after the StatefulSet is gone.
 func (m *bitnamiMove) deleteOldData(page *docPage) {
 	m.t.Helper()
-	m.waitForDeletion(&appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Name: oldName}})
+	m.waitForDeletion(&appsv1.StatefulSet{Name: oldName})
 	page.runIn(m.t.TempDir(), page.findBlock("kubectl delete pvc"))
 }
 

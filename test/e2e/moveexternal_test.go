@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -43,7 +42,7 @@ func TestMoveExternal(t *testing.T) {
 	ns := newNamespace(t)
 	ns.applyText(importerRole)
 	source, app := ns.startPlainEtcd(), ns.startApplicationPod("old-client")
-	ns.create(newBackupPVC(), newPVCStore(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "old"}, StringData: map[string]string{
+	ns.create(newBackupPVC(), newPVCStore(), &corev1.Secret{Name: "old", StringData: map[string]string{
 		"endpoints": "http://" + net.JoinHostPort(ns.pod("old-0").Status.PodIP, "2379"), "username": rootUser.name, "password": rootUser.password,
 	}})
 	c, file := &cluster{ns, "demo"}, ns.writeClusterFile(newEtcdCluster("demo", 1, withPlaintext(v1alpha1.PlaintextWithPassword), func(o *v1alpha1.EtcdCluster) {
@@ -63,7 +62,7 @@ func TestMoveExternal(t *testing.T) {
 	kubectl(t, "-n", ns.name, "apply", "-f", file)
 	c.waitForReady()
 
-	ns.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "ours"}, Data: c.clientSecret(), StringData: map[string]string{
+	ns.create(&corev1.Secret{Name: "ours", Data: c.clientSecret(), StringData: map[string]string{
 		"endpoints": "https://" + c.serviceHost() + ":2379", "username": rootUser.name, "password": rootUser.password,
 	}})
 	other := ns.writeClusterFile(newEtcdCluster("other", 1))

@@ -177,8 +177,8 @@ func (m *interruptedMove) assertUndoRefused() {
 // assertUndone checks that the target and its volume are gone, and that the application writes to the source, which has kept its volume.
 func (m *interruptedMove) assertUndone() {
 	m.t.Helper()
-	m.waitForDeletion(&v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: m.name}})
-	m.waitForDeletion(&corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: m.pvcName(0)}})
+	m.waitForDeletion(&v1alpha1.EtcdCluster{Name: m.name})
+	m.waitForDeletion(&corev1.PersistentVolumeClaim{Name: m.pvcName(0)})
 	m.assertPVCsKept("data-old-0")
 	m.waitForStatefulSet("old", 1)
 	m.app.waitForWrites()

@@ -9,7 +9,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -38,8 +37,8 @@ func TestMoveUndoneWithSlowReadiness(t *testing.T) {
 		t.Errorf("the Service had no ready endpoint in %d of %d samples", empty, total)
 	}
 
-	m.waitForDeletion(&v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: m.name}})
-	m.waitForDeletion(&corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: m.pvcName(0)}})
+	m.waitForDeletion(&v1alpha1.EtcdCluster{Name: m.name})
+	m.waitForDeletion(&corev1.PersistentVolumeClaim{Name: m.pvcName(0)})
 	m.runPodToCompletion(m.newPlaintextClientPod("by-pod-name", oldName+"-2."+oldHeadless, "put", "/app/undone", ""))
 	app.verify() // The lock's owner gives up if it cannot renew its lease.
 }

@@ -11,7 +11,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/rand"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -58,10 +57,10 @@ func namespaceName(testName string) string {
 }
 
 func createNamespace(ctx context.Context, name string) error {
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{
+	ns := &corev1.Namespace{Name: name, Labels: map[string]string{
 		"pod-security.kubernetes.io/enforce": "restricted",
 		"e2e.quorate.dev/suite":              "true",
-	}}}
+	}}
 	if err := testEnv.Create(ctx, ns); err != nil {
 		return fmt.Errorf("create namespace: %w", err)
 	}
@@ -69,7 +68,7 @@ func createNamespace(ctx context.Context, name string) error {
 }
 
 func deleteNamespace(t testing.TB, name string) {
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	ns := &corev1.Namespace{Name: name}
 	if err := testEnv.Delete(callContext(t), ns); client.IgnoreNotFound(err) != nil {
 		t.Errorf("delete namespace %s: %v", name, err)
 	}

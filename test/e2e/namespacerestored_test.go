@@ -53,7 +53,7 @@ func TestNamespaceRestored(t *testing.T) {
 	job.Spec.Selector, job.Spec.Template.Labels = nil, nil
 	ns.create(job)
 	for _, b := range saved {
-		ns.create(&v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Name: b.Name, Labels: b.Labels, Annotations: b.Annotations}, Spec: b.Spec})
+		ns.create(&v1alpha1.EtcdBackup{Name: b.Name, Labels: b.Labels, Annotations: b.Annotations, Spec: b.Spec})
 	}
 	c.createSchedule("yearly", "0 0 29 2 *", st.name, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
 	c = ns.createReadyCluster("demo", 1)

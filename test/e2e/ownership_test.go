@@ -27,19 +27,19 @@ func TestNameTaken(t *testing.T) {
 	label := map[string]string{"app": "theirs"}
 	for cluster, foreignObject := range map[string]client.Object{
 		"a": &corev1.Service{
-			ObjectMeta: metav1.ObjectMeta{Name: "a-client", Labels: label},
-			Spec:       corev1.ServiceSpec{Selector: label, Ports: []corev1.ServicePort{{Port: 80}}},
+			Name: "a-client", Labels: label,
+			Spec: corev1.ServiceSpec{Selector: label, Ports: []corev1.ServicePort{{Port: 80}}},
 		},
 		"b": &corev1.Secret{
-			ObjectMeta: metav1.ObjectMeta{Name: "b-peer-ca", Labels: label}, StringData: map[string]string{"theirs": "yes"},
+			Name: "b-peer-ca", Labels: label, StringData: map[string]string{"theirs": "yes"},
 		},
 		"c": &appsv1.StatefulSet{
-			ObjectMeta: metav1.ObjectMeta{Name: "c", Labels: label},
+			Name: "c", Labels: label,
 			Spec: appsv1.StatefulSetSpec{
 				Replicas: new(int32), Selector: &metav1.LabelSelector{MatchLabels: label},
 				Template: corev1.PodTemplateSpec{
-					ObjectMeta: metav1.ObjectMeta{Labels: label},
-					Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "theirs", SecurityContext: restrictedSecurityContext()}}},
+					Labels: label,
+					Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "theirs", SecurityContext: restrictedSecurityContext()}}},
 				},
 			},
 		},

@@ -101,10 +101,10 @@ func TestBringYourOwnTLS(t *testing.T) {
 	issuer := ns.newUserPKI(c)
 	validSecrets := issuer.issueSecrets(time.Now())
 	for _, name := range slices.Sorted(maps.Keys(validSecrets)) {
-		ns.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Type: corev1.SecretTypeTLS, Data: validSecrets[name]})
+		ns.create(&corev1.Secret{Name: name, Type: corev1.SecretTypeTLS, Data: validSecrets[name]})
 	}
 	// The user must also provide certificates for applications. This test reuses the operator's client certificate.
-	ns.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-client-tls"}, Type: corev1.SecretTypeTLS, Data: validSecrets["my-client"]})
+	ns.create(&corev1.Secret{Name: "demo-client-tls", Type: corev1.SecretTypeTLS, Data: validSecrets["my-client"]})
 	c.waitForReady()
 	keys, before := c.writeKeys("before", 10), c.identities()
 
@@ -168,7 +168,7 @@ func recreateSecret(ns *namespace, name string, content map[string][]byte) {
 	old := &corev1.Secret{}
 	ns.read(name, old)
 	ns.remove(old)
-	ns.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: content})
+	ns.create(&corev1.Secret{Name: name, Data: content})
 }
 
 func withoutKey(content map[string][]byte, key string) map[string][]byte {

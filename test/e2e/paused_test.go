@@ -32,7 +32,7 @@ func TestPaused(t *testing.T) {
 
 	c.update(withPaused(true))
 	c.waitForPaused()
-	ns.remove(&corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "demo-client"}})
+	ns.remove(&corev1.Service{Name: "demo-client"})
 	c.scaleTo(3)
 	// Once the status reports this new generation, the operator has reconciled after the deletion.
 	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Storage.WhenDeleted = v1alpha1.RetentionDelete })

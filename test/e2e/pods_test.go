@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -17,7 +16,7 @@ import (
 func (ns *namespace) deletePod(name string, options ...client.DeleteOption) {
 	ns.t.Helper()
 	old := ns.pod(name)
-	ns.remove(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}}, options...)
+	ns.remove(&corev1.Pod{Name: name}, options...)
 	ns.waitForNewPod(name, old.UID)
 }
 

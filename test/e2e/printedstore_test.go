@@ -10,7 +10,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -102,7 +101,7 @@ func (i *incident) inheritedBackup() {
 		return nil
 	})
 	kubectl(i.t, "-n", i.namespace.name, "delete", "etcdbackup", b.Name)
-	i.create(&v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Name: b.Name, Labels: b.Labels, Annotations: b.Annotations}, Spec: b.Spec})
+	i.create(&v1alpha1.EtcdBackup{Name: b.Name, Labels: b.Labels, Annotations: b.Annotations, Spec: b.Spec})
 	b = (&backup{i.namespace, b.Name}).waitForComplete()
 	i.createPastRun("rare", runs[1], "main")
 	i.apply(scheduleManifest("retention: {keepLast: 1}"))
@@ -151,7 +150,7 @@ func (i *incident) movedStore() {
 	i.writeKeys("lost", 3)
 	i.loseNamespace()
 	i.apply(i.storeManifest("main", protectedByKeys), i.storeManifest("new", protectedByKeys), scheduleManifest())
-	i.create(&v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: i.name}, Spec: corrected})
+	i.create(&v1alpha1.EtcdCluster{Name: i.name, Spec: corrected})
 	i.assertData(afterMove, "lost")
 	beforeMove.verify()
 	i.waitForHealthy(`would restore the newest backup in EtcdBackupStore "new"`)

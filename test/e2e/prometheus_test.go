@@ -16,7 +16,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -37,7 +36,7 @@ func (ns *namespace) startPrometheus() *prometheus {
 	ns.grantMetricsAccess("prometheus")
 	ns.grantDiscoveryAccess("prometheus")
 	for name, text := range prometheusConfig(ns.t, kubectl(ns.t, "-n", ns.name, "create", "token", "prometheus")) {
-		ns.create(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: map[string]string{name + ".yaml": text}})
+		ns.create(&corev1.ConfigMap{Name: name, Data: map[string]string{name + ".yaml": text}})
 	}
 	ns.create(newPrometheusPod(ns.t))
 	ns.waitForPod("prometheus", "is ready", checkPodReady)
@@ -72,7 +71,7 @@ func newPrometheusPod(t *testing.T) *corev1.Pod {
 		t.Fatalf("there is no Prometheus: %v; make bin/prometheus brings it", err)
 	}
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: "prometheus"},
+		Name: "prometheus",
 		Spec: corev1.PodSpec{
 			ServiceAccountName: "prometheus",
 			Containers: []corev1.Container{{
@@ -114,14 +113,14 @@ func (ns *namespace) grantDiscoveryAccess(account string) {
 	ns.t.Helper()
 	name := ns.name + "-discovery"
 	readVerbs := []string{"get", "list", "watch"}
-	role := &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: name}, Rules: []rbacv1.PolicyRule{
+	role := &rbacv1.ClusterRole{Name: name, Rules: []rbacv1.PolicyRule{
 		{APIGroups: []string{""}, Resources: []string{"services", "endpoints", "pods"}, Verbs: readVerbs},
 		{APIGroups: []string{"discovery.k8s.io"}, Resources: []string{"endpointslices"}, Verbs: readVerbs},
 	}}
 	binding := &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: name},
-		Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Name: account, Namespace: ns.name}},
+		Name:     name,
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: name},
+		Subjects: []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Name: account, Namespace: ns.name}},
 	}
 	for _, o := range []client.Object{role, binding} {
 		must(ns.t, testEnv.Create(callContext(ns.t), o))

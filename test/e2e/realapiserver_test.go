@@ -50,8 +50,8 @@ func TestRealAPIServer(t *testing.T) {
 	before := listDeploymentUIDs(t, config)
 
 	c.deletePod(c.waitForReady().Status.Leader, client.GracePeriodSeconds(0))
-	ns.remove(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: apiserverPod}}, client.GracePeriodSeconds(0))
-	ns.waitForDeletion(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: apiserverPod}})
+	ns.remove(&corev1.Pod{Name: apiserverPod}, client.GracePeriodSeconds(0))
+	ns.waitForDeletion(&corev1.Pod{Name: apiserverPod})
 	ns.create(c.newAPIServerPod())
 	config = ns.waitForAPIServer()
 	after := listDeploymentUIDs(t, config)
@@ -72,7 +72,7 @@ func (ns *namespace) newAPIServerSecret() *corev1.Secret {
 		ns.t.Fatal(err)
 	}
 	return &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: "apiserver"},
+		Name: "apiserver",
 		Data: map[string][]byte{
 			"service-account.key": pem.EncodeToMemory(&pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(key)}),
 			"tokens.csv":          []byte(apiserverToken + ",admin,admin,system:masters\n"),
@@ -88,7 +88,7 @@ func (c *cluster) newAPIServerPod() *corev1.Pod {
 		return corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: name}}
 	}
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: apiserverPod, Namespace: c.namespace.name},
+		Name: apiserverPod, Namespace: c.namespace.name,
 		Spec: corev1.PodSpec{
 			AutomountServiceAccountToken: &disabled,
 			EnableServiceLinks:           &disabled,
@@ -186,12 +186,12 @@ func (ns *namespace) createDeployment(config *rest.Config) {
 	ns.t.Helper()
 	clientset, labels, replicas := clientsetFor(ns.t, config), map[string]string{"app": "web"}, int32(3)
 	deployment := &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Name: "web"},
+		Name: "web",
 		Spec: appsv1.DeploymentSpec{
 			Replicas: &replicas, Selector: &metav1.LabelSelector{MatchLabels: labels},
 			Template: corev1.PodTemplateSpec{
-				ObjectMeta: metav1.ObjectMeta{Labels: labels},
-				Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "web", Image: "web"}}},
+				Labels: labels,
+				Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: "web", Image: "web"}}},
 			},
 		},
 	}

@@ -135,7 +135,7 @@ func withNodeSelector(key, value string) clusterOption {
 func (ns *namespace) createBrokenClass(provisioner string, mode storagev1.VolumeBindingMode) clusterOption {
 	ns.t.Helper()
 	class := &storagev1.StorageClass{
-		ObjectMeta:  metav1.ObjectMeta{Name: ns.name},
+		Name:        ns.name,
 		Provisioner: provisioner, VolumeBindingMode: &mode,
 	}
 	if err := testEnv.Create(callContext(ns.t), class); err != nil {
@@ -148,7 +148,7 @@ func (ns *namespace) createBrokenClass(provisioner string, mode storagev1.Volume
 func (ns *namespace) createZeroPVCQuota() {
 	ns.t.Helper()
 	ns.create(&corev1.ResourceQuota{
-		ObjectMeta: metav1.ObjectMeta{Name: "claims"},
+		Name: "claims",
 		Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{
 			corev1.ResourcePersistentVolumeClaims: *resource.NewQuantity(0, resource.DecimalSI),
 		}},

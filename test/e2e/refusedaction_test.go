@@ -8,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -22,7 +21,7 @@ func TestRefusedActionStopsNothing(t *testing.T) {
 	c := ns.createReadyCluster("demo", 3)
 	w := c.startWriter("")
 	quota := &corev1.ResourceQuota{
-		ObjectMeta: metav1.ObjectMeta{Name: "pods"},
+		Name: "pods",
 		Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{
 			corev1.ResourcePods: resource.MustParse("4"), // members and writer
 			"count/jobs.batch":  resource.MustParse("0"),
@@ -30,8 +29,8 @@ func TestRefusedActionStopsNothing(t *testing.T) {
 	}
 	ns.enforceQuota(quota)
 	ns.create(&corev1.ResourceQuota{ // created early, because it is enforced only once Kubernetes has written its status
-		ObjectMeta: metav1.ObjectMeta{Name: "storage"},
-		Spec:       corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{corev1.ResourceRequestsStorage: resource.MustParse("50Gi")}},
+		Name: "storage",
+		Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{corev1.ResourceRequestsStorage: resource.MustParse("50Gi")}},
 	})
 	ns.waitForDryRun(ns.newGatedPod("any", admissionCase{}), "exceeded quota")
 	blockedRestore := c.createRestore("", "back", func(r *v1alpha1.EtcdRestore) {

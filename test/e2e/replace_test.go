@@ -184,13 +184,13 @@ func (c *cluster) retainVolume(ordinal int) *corev1.PersistentVolume {
 func (c *cluster) rebindVolume(ordinal int, volume *corev1.PersistentVolume) *corev1.PersistentVolumeClaim {
 	c.t.Helper()
 	pvc := &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Name: c.pvcName(ordinal), Labels: map[string]string{v1alpha1.LabelCluster: c.name}},
+		Name: c.pvcName(ordinal), Labels: map[string]string{v1alpha1.LabelCluster: c.name},
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes: volume.Spec.AccessModes, StorageClassName: &volume.Spec.StorageClassName, VolumeName: volume.Name,
 			Resources: corev1.VolumeResourceRequirements{Requests: volume.Spec.Capacity},
 		},
 	}
-	c.waitForDeletion(&corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: pvc.Name}})
+	c.waitForDeletion(&corev1.PersistentVolumeClaim{Name: pvc.Name})
 	// Reserve the volume by PVC name. Otherwise any other pending PVC could bind it.
 	updateClusterScoped(c.t, volume, func() {
 		volume.Spec.ClaimRef = &corev1.ObjectReference{Kind: "PersistentVolumeClaim", APIVersion: "v1", Namespace: c.namespace.name, Name: pvc.Name}

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -52,7 +51,7 @@ func TestAllPodsDeleted(t *testing.T) {
 	oldUIDs := map[string]types.UID{}
 	for name, p := range c.pods() {
 		oldUIDs[name] = p.UID
-		ns.remove(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}}, client.GracePeriodSeconds(0))
+		ns.remove(&corev1.Pod{Name: name}, client.GracePeriodSeconds(0))
 	}
 	for name, uid := range oldUIDs {
 		ns.waitForNewPod(name, uid)

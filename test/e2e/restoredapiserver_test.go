@@ -27,7 +27,7 @@ func TestRestoredAPIServer(t *testing.T) {
 	put := func(name, value string) {
 		t.Helper()
 		eventually(t, longTimeout, "write "+name, func(ctx context.Context) error {
-			m := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: map[string]string{"value": value}}
+			m := &corev1.ConfigMap{Name: name, Data: map[string]string{"value": value}}
 			if _, err := configMaps.Update(ctx, m, metav1.UpdateOptions{}); err == nil {
 				return nil
 			}

@@ -12,7 +12,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
@@ -31,7 +30,7 @@ type restore struct {
 // createRestore creates an EtcdRestore that restores the named backup in place.
 func (c *cluster) createRestore(backupName, name string, options ...func(*v1alpha1.EtcdRestore)) *restore {
 	c.t.Helper()
-	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	r := &v1alpha1.EtcdRestore{Name: name}
 	r.Spec.ClusterName, r.Spec.Source = c.name, v1alpha1.RestoreSourceBackup
 	r.Spec.Backup = &v1alpha1.BackupSelector{BackupName: backupName}
 	r.Spec.ReplacesClusterID = c.object().Status.ClusterID

@@ -78,5 +78,5 @@ func TestRestoreWithForeignCertificates(t *testing.T) {
 	r.waitForComplete()
 	reissue.Cured(readyCondition(c.waitForReady()).Reason)
 	keys.verifyWith(c.client())
-	ns.waitForDeletion(&v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: ns.name, Name: "first"}})
+	ns.waitForDeletion(&v1alpha1.EtcdBackup{Namespace: ns.name, Name: "first"})
 }

@@ -32,9 +32,9 @@ func TestRestoreToTime(t *testing.T) {
 	api := clientsetFor(t, s.waitForAPIServer()).CoreV1()
 	s.waitForArchiveBase()
 
-	shop, err := api.Namespaces().Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop"}}, metav1.CreateOptions{})
+	shop, err := api.Namespaces().Create(t.Context(), &corev1.Namespace{Name: "shop"}, metav1.CreateOptions{})
 	must(t, err)
-	order := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "order"}, Data: map[string]string{"state": "paid"}}
+	order := &corev1.ConfigMap{Name: "order", Data: map[string]string{"state": "paid"}}
 	order, err = api.ConfigMaps(shop.Name).Create(t.Context(), order, metav1.CreateOptions{})
 	must(t, err)
 	before := s.waitForRecoveryPoint(s.revision())

@@ -15,7 +15,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
@@ -147,7 +146,7 @@ func TestRolloutWithOneMemberAway(t *testing.T) {
 }
 
 func withSnapshotCount(n int64) clusterOption {
-	return func(o *v1alpha1.EtcdCluster) { o.Spec.Etcd.SnapshotCount = ptr.To(n) }
+	return func(o *v1alpha1.EtcdCluster) { o.Spec.Etcd.SnapshotCount = new(n) }
 }
 
 func withSupervisedUpdates(o *v1alpha1.EtcdCluster) { o.Spec.Update.Mode = v1alpha1.UpdateSupervised }

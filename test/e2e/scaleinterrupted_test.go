@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -95,7 +94,7 @@ func voterCount(o *v1alpha1.EtcdCluster) (n int) {
 // deleteJoiningPod force-deletes the pod of the joining member.
 func (c *cluster) deleteJoiningPod(o *v1alpha1.EtcdCluster) {
 	c.t.Helper()
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: joiningMember(o)}}
+	pod := &corev1.Pod{Name: joiningMember(o)}
 	eventually(c.t, mediumTimeout, "pod "+pod.Name+" is deleted", func(ctx context.Context) error {
 		pod.Namespace = c.namespace.name
 		return testEnv.Delete(ctx, pod, client.GracePeriodSeconds(0))

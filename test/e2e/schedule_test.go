@@ -21,7 +21,7 @@ import (
 // createSchedule creates an EtcdBackupSchedule for the cluster.
 func (c *cluster) createSchedule(name, cron, storeName string, options ...func(*v1alpha1.EtcdBackupSchedule)) *v1alpha1.EtcdBackupSchedule {
 	c.t.Helper()
-	s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	s := &v1alpha1.EtcdBackupSchedule{Name: name}
 	s.Spec.ClusterName, s.Spec.Schedule, s.Spec.StoreName = c.name, cron, storeName
 	for _, option := range options {
 		option(s)

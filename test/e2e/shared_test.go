@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/rand"
 )
 
@@ -52,7 +51,7 @@ func deleteSharedCluster() {
 	if sharedFixture.ns == "" || os.Getenv("E2E_KEEP") != "" {
 		return
 	}
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: sharedFixture.ns}}
+	ns := &corev1.Namespace{Name: sharedFixture.ns}
 	ctx, cancel := context.WithTimeout(context.Background(), shortTimeout)
 	defer cancel()
 	_ = testEnv.Delete(ctx, ns)

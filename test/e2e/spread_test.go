@@ -7,7 +7,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -77,6 +76,6 @@ func (c *cluster) waitForSpread() {
 func withNodeSharing(c *v1alpha1.EtcdCluster) {
 	c.Spec.PodTemplate.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{{
 		TopologyKey: corev1.LabelHostname, MaxSkew: 1, WhenUnsatisfiable: corev1.DoNotSchedule,
-		NodeTaintsPolicy: ptr.To(corev1.NodeInclusionPolicyHonor),
+		NodeTaintsPolicy: new(corev1.NodeInclusionPolicyHonor),
 	}}
 }

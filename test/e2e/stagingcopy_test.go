@@ -152,6 +152,6 @@ func (s *site) retainVolume() (reattach func()) {
 		s.create(authorities...)
 		patchVolume("claimRef: null")
 		maps.DeleteFunc(pvc.Annotations, func(key, _ string) bool { return !strings.HasPrefix(key, v1alpha1.GroupName) })
-		s.create(&corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: pvc.Name, Labels: pvc.Labels, Annotations: pvc.Annotations}, Spec: pvc.Spec})
+		s.create(&corev1.PersistentVolumeClaim{Name: pvc.Name, Labels: pvc.Labels, Annotations: pvc.Annotations, Spec: pvc.Spec})
 	}
 }

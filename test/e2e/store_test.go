@@ -11,7 +11,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/rand"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -84,14 +83,14 @@ func (ns *namespace) startStoreServer(name string) *store {
 	}
 	ns.create(
 		&corev1.Secret{
-			ObjectMeta: metav1.ObjectMeta{Name: st.secretName()},
+			Name: st.secretName(),
 			Data: map[string][]byte{
 				secretAccessKeyID: []byte("E2E" + rand.String(12)), secretAccessKey: []byte("secret-" + rand.String(24)), secretCA: cert.CA,
 				"endpoint": []byte(st.endpoint()),
 			},
 		},
 		&corev1.Secret{
-			ObjectMeta: metav1.ObjectMeta{Name: st.name + "-tls"}, Type: corev1.SecretTypeTLS,
+			Name: st.name + "-tls", Type: corev1.SecretTypeTLS,
 			Data: map[string][]byte{corev1.TLSCertKey: cert.Cert, corev1.TLSPrivateKeyKey: cert.Key},
 		},
 		st.pvc(), st.service(), st.deployment(),
@@ -121,7 +120,7 @@ func (st *store) createModifiedSecret(suffix string, mutate func(map[string][]by
 	secret := &corev1.Secret{}
 	st.read(st.secretName(), secret)
 	mutate(secret.Data)
-	st.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: st.name + "-" + suffix}, Data: secret.Data})
+	st.create(&corev1.Secret{Name: st.name + "-" + suffix, Data: secret.Data})
 	return st.name + "-" + suffix
 }
 

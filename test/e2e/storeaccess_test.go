@@ -7,7 +7,6 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/test/storeserver"
 )
@@ -31,7 +30,7 @@ func (st *store) inClusterClient() *storeserver.Client {
 	name, port, disabled, gracePeriod := st.name+"-user", int32(8080), false, int64(1)
 	relay := relayContainer(port, fmt.Sprintf("%s:%d", st.host(), storeserver.Port), 1<<30)
 	st.create(&corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Name: name,
 		Spec: corev1.PodSpec{
 			AutomountServiceAccountToken: &disabled, TerminationGracePeriodSeconds: &gracePeriod,
 			Containers: []corev1.Container{relay},

@@ -30,7 +30,7 @@ const (
 // pvc returns the store's PVC. Its volume is a separate filesystem that can really fill up, with about 220 MiB usable.
 func (st *store) pvc() *corev1.PersistentVolumeClaim {
 	return &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Name: st.name},
+		Name: st.name,
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 			Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("300Mi")}},
@@ -40,7 +40,7 @@ func (st *store) pvc() *corev1.PersistentVolumeClaim {
 
 func (st *store) service() *corev1.Service {
 	return &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Name: st.name},
+		Name: st.name,
 		Spec: corev1.ServiceSpec{
 			Selector: map[string]string{storeLabel: st.name},
 			Ports:    []corev1.ServicePort{{Name: storePort, Port: storeserver.Port, TargetPort: intstr.FromString(storePort)}},
@@ -66,13 +66,13 @@ func (st *store) deployment() *appsv1.Deployment {
 	secret := &corev1.SecretVolumeSource{SecretName: st.name + "-tls"}
 	pvc := &corev1.PersistentVolumeClaimVolumeSource{ClaimName: st.name}
 	return &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Name: st.name},
+		Name: st.name,
 		Spec: appsv1.DeploymentSpec{
 			Replicas: &replicas,
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
 			Strategy: appsv1.DeploymentStrategy{Type: appsv1.RecreateDeploymentStrategyType},
 			Template: corev1.PodTemplateSpec{
-				ObjectMeta: metav1.ObjectMeta{Labels: labels},
+				Labels: labels,
 				Spec: corev1.PodSpec{
 					AutomountServiceAccountToken: &disabled, EnableServiceLinks: &disabled, TerminationGracePeriodSeconds: &gracePeriod,
 					SecurityContext: &corev1.PodSecurityContext{FSGroup: &group},

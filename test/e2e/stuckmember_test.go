@@ -50,7 +50,7 @@ func TestStuckMember(t *testing.T) {
 	c.waitForStalled("MemberStuck", "delete pod "+stuck)
 	eventually(t, shortTimeout, "the budget refuses to evict a healthy member", func(ctx context.Context) error {
 		eviction := &policyv1.Eviction{
-			ObjectMeta:    metav1.ObjectMeta{Namespace: c.namespace.name, Name: healthy[0]},
+			Namespace: c.namespace.name, Name: healthy[0],
 			DeleteOptions: &metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}},
 		}
 		evict := testEnv.clientset.CoreV1().RESTClient().Post().Namespace(c.namespace.name).Resource("pods").Name(eviction.Name).SubResource("eviction")

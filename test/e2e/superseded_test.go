@@ -172,7 +172,7 @@ func (c *restoredCluster) deleteNewPVCs() {
 	c.t.Helper()
 	for name := range c.pvcAnnotations() {
 		if _, isOld := c.annotationsBefore[name]; !isOld {
-			pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: name}}
+			pvc := &corev1.PersistentVolumeClaim{Name: name}
 			c.unprotectPVC(name)
 			c.remove(pvc)
 			c.waitForDeletion(pvc)

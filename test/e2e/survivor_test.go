@@ -122,7 +122,7 @@ func (c *cluster) listRestores() []v1alpha1.EtcdRestore {
 // createSurvivorRestore creates an EtcdRestore that recovers the cluster from a surviving member.
 func (c *cluster) createSurvivorRestore(name string, options ...func(*v1alpha1.EtcdRestore)) *v1alpha1.EtcdRestore {
 	c.t.Helper()
-	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	r := &v1alpha1.EtcdRestore{Name: name}
 	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: c.name, Source: v1alpha1.RestoreSourceSurvivor}
 	r.Spec.ReplacesClusterID = c.object().Status.ClusterID
 	for _, f := range options {

@@ -9,7 +9,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
@@ -36,7 +35,7 @@ func TestUninstallWithBackups(t *testing.T) {
 		for _, dir := range kustomizations {
 			kubectl(t, "delete", "-k", testEnv.repoPath(dir), "--timeout=1m")
 		}
-		ns.waitForDeletion(&appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Name: "demo"}})
+		ns.waitForDeletion(&appsv1.StatefulSet{Name: "demo"})
 		reinstall()
 		ns.create(newPVCStore())
 
@@ -46,7 +45,7 @@ func TestUninstallWithBackups(t *testing.T) {
 		}
 		keys.verify()
 		w.verify(c.client())
-		ns.waitForDeletion(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: w.pod}})
+		ns.waitForDeletion(&corev1.Pod{Name: w.pod})
 	}
 	other := ns.createReadyCluster("other", 1, withBootstrapFrom(v1alpha1.BackupSelector{StoreName: pvcStore, ClusterName: "demo"}))
 	other.assertRestored(keys, revision)

@@ -16,7 +16,6 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -30,8 +29,8 @@ func withAuth(mode v1alpha1.AuthMode) clusterOption {
 // newEtcdUser returns an EtcdUser that can read and write the keys with the prefixes.
 func (c *cluster) newEtcdUser(name string, credentials v1alpha1.Credentials, prefixes ...string) *v1alpha1.EtcdUser {
 	u := &v1alpha1.EtcdUser{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: c.namespace.name},
-		Spec:       v1alpha1.EtcdUserSpec{ClusterName: c.name, Credentials: credentials},
+		Name: name, Namespace: c.namespace.name,
+		Spec: v1alpha1.EtcdUserSpec{ClusterName: c.name, Credentials: credentials},
 	}
 	for _, prefix := range prefixes {
 		u.Spec.Permissions = append(u.Spec.Permissions, v1alpha1.Permission{Prefix: prefix, Access: v1alpha1.AccessReadWrite})

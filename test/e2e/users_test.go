@@ -109,7 +109,7 @@ func TestUsersRefused(t *testing.T) {
 	c := &cluster{newNamespace(t), "demo"}
 	assertContains(t, fmt.Sprint(testEnv.Create(callContext(t), c.newEtcdUser("empty", v1alpha1.CredentialsCertificate, ""))), "prefix must not be empty")
 
-	foreign := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-user-taken"}, StringData: map[string]string{"owner": "another application"}}
+	foreign := &corev1.Secret{Name: "demo-user-taken", StringData: map[string]string{"owner": "another application"}}
 	taken := c.newEtcdUser("taken", v1alpha1.CredentialsCertificate, "/taken/")
 	c.create(foreign, taken, c.newEtcdUser("root", v1alpha1.CredentialsCertificate, "/root/"))
 	c.waitForUserReason("root", "ClusterNotFound", "demo")
@@ -224,7 +224,7 @@ func TestUsersAfterRestore(t *testing.T) {
 	intruder := &writer{c, "intruder", "/b/intruder"}
 	pod := c.newClientPod(intruder.pod, "--pause=100ms", "writer", intruder.keyPrefix)
 	pod.Spec.Volumes[0].Secret.SecretName = "copied"
-	c.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "copied"}, Data: deleted.secret.Data}, pod)
+	c.create(&corev1.Secret{Name: "copied", Data: deleted.secret.Data}, pod)
 	intruder.waitForWrites(1)
 	admin := c.client()
 	must(t, errorOf(admin.UserAdd(callContext(t), "former-admin", "password")))

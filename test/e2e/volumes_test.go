@@ -13,7 +13,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -74,7 +73,7 @@ func (ns *namespace) createStorageClass(name string, expandable bool) string {
 		ns.t.Fatal(err)
 	}
 	class := &storagev1.StorageClass{
-		ObjectMeta:  metav1.ObjectMeta{Name: ns.name + "-" + name},
+		Name:        ns.name + "-" + name,
 		Provisioner: template.Provisioner, ReclaimPolicy: template.ReclaimPolicy, VolumeBindingMode: template.VolumeBindingMode,
 		AllowVolumeExpansion: &expandable,
 	}

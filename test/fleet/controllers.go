@@ -125,9 +125,7 @@ func (c *Cluster) syncWorkload(ctx context.Context) error {
 // syncEndpoints writes the EndpointSlice of a Service if it differs from last, and then updates last.
 func (c *Cluster) syncEndpoints(ctx context.Context, last *discoveryv1.EndpointSlice, service string, selects func(resource.Object) bool) (err error) {
 	slice := &discoveryv1.EndpointSlice{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: c.Key.Namespace, Name: service, Labels: labels.Merge(resource.Labels(c.Key.Name), labels.Set{discoveryv1.LabelServiceName: service}),
-		},
+		Namespace: c.Key.Namespace, Name: service, Labels: labels.Merge(resource.Labels(c.Key.Name), labels.Set{discoveryv1.LabelServiceName: service}),
 		AddressType: discoveryv1.AddressTypeIPv4, Ports: []discoveryv1.EndpointPort{{Name: new("client"), Port: new(int32(etcdPort))}},
 	}
 	for n, pod := range c.workload.pods {

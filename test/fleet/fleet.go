@@ -14,7 +14,6 @@ import (
 	"github.com/go-logr/logr"
 	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
@@ -74,9 +73,9 @@ func Start(ctx context.Context, root string, logf func(format string, args ...an
 		return nil, fmt.Errorf("authorize the operator: %w", err)
 	}
 	for n := range nodeCount {
-		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{
+		node := &corev1.Node{
 			Name: nodeName(n), Labels: map[string]string{corev1.LabelHostname: nodeName(n), corev1.LabelOSStable: "linux"},
-		}}
+		}
 		if err := f.Client.Create(ctx, node); err != nil {
 			return nil, err
 		}

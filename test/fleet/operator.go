@@ -15,7 +15,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/yaml"
 )
@@ -51,7 +50,7 @@ type Operator struct {
 // authorizeOperators gives the operators' service account the rules of config/rbac, for any namespace and Lease name.
 // Its requests thus also have the same priority in the API server as in production.
 func (f *Fleet) authorizeOperators(ctx context.Context, root string) error {
-	role := &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: DefaultOperator}}
+	role := &rbacv1.ClusterRole{Name: DefaultOperator}
 	for _, file := range []string{"role.yaml", "read_role.yaml", "lease_role.yaml"} {
 		var part rbacv1.ClusterRole
 		content, err := os.ReadFile(filepath.Join(root, "config", "rbac", "operator", file))
@@ -73,7 +72,7 @@ func (f *Fleet) authorizeOperators(ctx context.Context, root string) error {
 		ObjectMeta: role.ObjectMeta, RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: role.Name},
 		Subjects: []rbacv1.Subject{{Kind: rbacv1.UserKind, Name: user.Name}},
 	}
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: OperatorNamespace}}
+	namespace := &corev1.Namespace{Name: OperatorNamespace}
 	return errors.Join(f.Client.Create(ctx, namespace), f.Client.Create(ctx, role), f.Client.Create(ctx, binding))
 }
 

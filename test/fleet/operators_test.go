@@ -15,7 +15,6 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
@@ -155,7 +154,7 @@ func TestSmallMemoryBudget(t *testing.T) {
 	f := newFixture(t)
 	small, large := f.seed(1, "small"), f.seed(1, "large")
 	for i := range 60 {
-		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "large", Name: fmt.Sprint("backup", i)}}
+		b := &v1alpha1.EtcdBackup{Namespace: "large", Name: fmt.Sprint("backup", i)}
 		b.Spec.ClusterName = "absent"
 		b.Spec.Job.Tolerations = []corev1.Toleration{{Key: "padding", Value: strings.Repeat("x", 200<<10)}}
 		f.must(f.Client.Create(t.Context(), b))

@@ -9,7 +9,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	quantity "k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -31,7 +30,7 @@ const (
 
 func (c *Cluster) newObject() *v1alpha1.EtcdCluster {
 	return &v1alpha1.EtcdCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Key.Namespace, Name: c.Key.Name},
+		Namespace: c.Key.Namespace, Name: c.Key.Name,
 		Spec: v1alpha1.EtcdClusterSpec{
 			Replicas: Replicas, Version: Version, Storage: v1alpha1.Storage{Size: *quantity.NewQuantity(volumeBytes, quantity.BinarySI)},
 		},
@@ -44,7 +43,7 @@ func (c *Cluster) Create(ctx context.Context) error {
 }
 
 func (f *Fleet) createWithNamespace(ctx context.Context, object client.Object) error {
-	if err := f.Client.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: object.GetNamespace()}}); client.IgnoreAlreadyExists(err) != nil {
+	if err := f.Client.Create(ctx, &corev1.Namespace{Name: object.GetNamespace()}); client.IgnoreAlreadyExists(err) != nil {
 		return err
 	}
 	return f.Client.Create(ctx, object)

@@ -27,18 +27,18 @@ import (
 func (c *Cluster) SeedBackups(ctx context.Context, count int) error {
 	api, lastSlot := c.fleet.Client, time.Now().UTC().Add(-12*time.Hour).Truncate(time.Hour)
 	secret := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Key.Namespace, Name: c.Key.Name + "-store"},
+		Namespace: c.Key.Namespace, Name: c.Key.Name + "-store",
 		StringData: map[string]string{"access-key-id": "fleet", "secret-access-key": "fleet"},
 	}
 	if err := api.Create(ctx, secret); err != nil {
 		return err
 	}
-	store := &v1alpha1.EtcdBackupStore{ObjectMeta: metav1.ObjectMeta{Namespace: c.Key.Namespace, Name: secret.Name}}
+	store := &v1alpha1.EtcdBackupStore{Namespace: c.Key.Namespace, Name: secret.Name}
 	store.Spec.URL, store.Spec.SecretName = "s3://backups/etcd", secret.Name
 	if err := api.Create(ctx, store); err != nil {
 		return err
 	}
-	s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: c.Key.Namespace, Name: c.Key.Name + "-daily"}}
+	s := &v1alpha1.EtcdBackupSchedule{Namespace: c.Key.Namespace, Name: c.Key.Name + "-daily"}
 	s.Spec.ClusterName, s.Spec.Schedule = c.Key.Name, fmt.Sprintf("0 %d * * *", lastSlot.Hour())
 	s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: int32(count)}
 	s.Spec.StoreName = store.Name

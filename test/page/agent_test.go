@@ -18,7 +18,6 @@ import (
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -105,7 +104,7 @@ func startAgent(t *testing.T, line string) *agentProcess {
 
 	// Kubernetes has no other Secret, so no other certificate can be used. demo-1 never answers.
 	cluster := plugintest.NewCluster("demo-0", v1alpha1.MemberStatus{Name: "demo-0"}, v1alpha1.MemberStatus{Name: "demo-1"})
-	kube := plugintest.NewSession(t, nil, cluster, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-wal-tls"}, Data: a.secrets[pki.WALTLS]})
+	kube := plugintest.NewSession(t, nil, cluster, &corev1.Secret{Name: "demo-wal-tls", Data: a.secrets[pki.WALTLS]})
 	a.logs = walclient.New(kube, cluster, func(ctx context.Context, address string) (net.Conn, error) {
 		port := map[bool]string{true: ":2382", false: ":1"}[address == agentHost+":2382"]
 		return (&net.Dialer{}).DialContext(ctx, "tcp", a.address+port)

@@ -203,7 +203,7 @@ func newObjectMeta(name, namespace string) metav1.ObjectMeta {
 }
 
 func newPodTemplate(image string) corev1.PodTemplateSpec {
-	return corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: corev1.PodSpec{
+	return corev1.PodTemplateSpec{Labels: labels, Spec: corev1.PodSpec{
 		Containers: []corev1.Container{{Name: "web", Image: image, Ports: []corev1.ContainerPort{{ContainerPort: 80}}}}}}
 }
 

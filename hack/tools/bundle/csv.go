@@ -42,7 +42,7 @@ func (b *bundle) buildClusterServiceVersion() (*operators.ClusterServiceVersion,
 	}
 	return &operators.ClusterServiceVersion{
 		TypeMeta: metav1.TypeMeta{APIVersion: operators.ClusterServiceVersionAPIVersion, Kind: operators.ClusterServiceVersionKind},
-		ObjectMeta: metav1.ObjectMeta{Name: packageName + ".v" + release.String(), Annotations: map[string]string{
+		Name:     packageName + ".v" + release.String(), Annotations: map[string]string{
 			"alm-examples":   b.examples,
 			"capabilities":   b.chart.Annotations["artifacthub.io/operatorCapabilities"],
 			"categories":     "Database",
@@ -54,7 +54,7 @@ func (b *bundle) buildClusterServiceVersion() (*operators.ClusterServiceVersion,
 			"operatorframework.io/suggested-namespace": deployment.Namespace,
 		}, Labels: map[string]string{
 			"operatorframework.io/os.linux": "supported", "operatorframework.io/arch.amd64": "supported", "operatorframework.io/arch.arm64": "supported",
-		}},
+		},
 		Spec: operators.ClusterServiceVersionSpec{
 			DisplayName: "Quorate", Description: b.chart.Description + "\n\nIts documentation is at " + b.chart.Home + ".",
 			Version: version.OperatorVersion{Version: release}, Maturity: "alpha",

@@ -42,7 +42,7 @@ func run(in io.Reader, out string) error {
 	if err != nil {
 		return err
 	}
-	p := &monitoringv1.Prometheus{ObjectMeta: metav1.ObjectMeta{Name: "test", Namespace: "monitoring"}}
+	p := &monitoringv1.Prometheus{Name: "test", Namespace: "monitoring"}
 	p.Spec.Version, p.Spec.ScrapeInterval, p.Spec.EvaluationInterval = prometheusVersion, "5s", "5s"
 	p.Spec.RuleSelector = &metav1.LabelSelector{}
 	generator, err := prometheus.NewConfigGenerator(nil, p)
@@ -69,8 +69,8 @@ func run(in io.Reader, out string) error {
 // newTokenSecret returns the Secret of the ServiceMonitor as Kubernetes would fill it, with the token from the environment.
 func newTokenSecret() *corev1.Secret {
 	return &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "quorate-system", Name: "quorate-metrics-scraper"},
-		Data:       map[string][]byte{corev1.ServiceAccountTokenKey: []byte(os.Getenv("METRICS_TOKEN"))},
+		Namespace: "quorate-system", Name: "quorate-metrics-scraper",
+		Data: map[string][]byte{corev1.ServiceAccountTokenKey: []byte(os.Getenv("METRICS_TOKEN"))},
 	}
 }
 

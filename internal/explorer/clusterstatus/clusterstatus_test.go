@@ -37,7 +37,7 @@ func TestBackupStates(t *testing.T) {
 
 func TestProgressIsShown(t *testing.T) {
 	progress := &v1alpha1.Progress{Percent: 25, CopiedBytes: 1 << 30, TotalBytes: 4 << 30, RemainingSeconds: 45}
-	c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: "demo"}, Status: v1alpha1.EtcdClusterStatus{Progress: progress, Conditions: []metav1.Condition{
+	c := &v1alpha1.EtcdCluster{Name: "demo", Status: v1alpha1.EtcdClusterStatus{Progress: progress, Conditions: []metav1.Condition{
 		{Type: v1alpha1.ConditionProgressing, Status: metav1.ConditionTrue}, {Type: v1alpha1.ConditionReady, Message: "Working."},
 	}}}
 	b := &v1alpha1.EtcdBackup{ObjectMeta: c.ObjectMeta, Spec: v1alpha1.EtcdBackupSpec{ClusterName: "demo"}}

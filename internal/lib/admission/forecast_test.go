@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -53,7 +52,7 @@ func TestCheck(t *testing.T) {
 		{"a quota that is not counted yet", "256Mi", newForbidden("status unknown for quota: team"), NoAnswer, "team"},
 		{"a long error message", "256Mi", apierrors.NewBadRequest(strings.Repeat("no\n", 1000)), Rejected, "no no"},
 	} {
-		quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: "team"}}
+		quota := &corev1.ResourceQuota{Name: "team"}
 		quota.Status.Hard, quota.Status.Used = parseAmounts("memory=400Mi"), parseAmounts("memory=320Mi")
 		server := fake.NewClientBuilder().WithObjects(quota).WithInterceptorFuncs(interceptor.Funcs{
 			Create: func(context.Context, client.WithWatch, client.Object, ...client.CreateOption) error {
@@ -85,7 +84,7 @@ func TestEstimatedRequests(t *testing.T) {
 // TestHostileLimits verifies that huge quantities are capped, and that the dry run is skipped if a list is too large.
 func TestHostileLimits(t *testing.T) {
 	huge := corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("1e60000")}
-	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: "team"}, Status: corev1.ResourceQuotaStatus{Hard: huge, Used: huge}}
+	quota := &corev1.ResourceQuota{Name: "team", Status: corev1.ResourceQuotaStatus{Hard: huge, Used: huge}}
 	server := fake.NewClientBuilder().WithObjects(quota).Build()
 	set := &appsv1.StatefulSet{}
 	set.Spec.Template.Spec.Containers = []corev1.Container{{Resources: corev1.ResourceRequirements{Requests: huge}}}

@@ -23,22 +23,22 @@ func countOptions(revision int64) mvcc.RangeOptions {
 
 // EncodeMetadata encodes the metadata record at the start of a write-ahead log.
 func EncodeMetadata(cluster, member uint64) ([]byte, error) {
-	return proto.Marshal(&etcdserverpb.Metadata{NodeID: proto.Uint64(member), ClusterID: proto.Uint64(cluster)})
+	return proto.Marshal(&etcdserverpb.Metadata{NodeID: new(member), ClusterID: new(cluster)})
 }
 
 // EncodeAddMember encodes the ConfChange that adds a member.
 func EncodeAddMember(member uint64, context []byte) ([]byte, error) {
 	return proto.Marshal(&raftpb.ConfChange{
-		Type: raftpb.ConfChangeAddNode.Enum(), NodeId: proto.Uint64(member), Context: context,
+		Type: raftpb.ConfChangeAddNode.Enum(), NodeId: new(member), Context: context,
 	})
 }
 
 func newConfChangeEntry(term, index uint64, data []byte) raftEntry {
-	return &raftpb.Entry{Type: raftpb.EntryConfChange.Enum(), Term: proto.Uint64(term), Index: proto.Uint64(index), Data: data}
+	return &raftpb.Entry{Type: raftpb.EntryConfChange.Enum(), Term: new(term), Index: new(index), Data: data}
 }
 
 func toRaftHardState(s HardState) *raftpb.HardState {
-	return &raftpb.HardState{Term: proto.Uint64(s.Term), Vote: proto.Uint64(s.Vote), Commit: proto.Uint64(s.Commit)}
+	return &raftpb.HardState{Term: new(s.Term), Vote: new(s.Vote), Commit: new(s.Commit)}
 }
 
 func fromRaftHardState(s *raftpb.HardState) HardState {
@@ -59,10 +59,10 @@ func convertRecord(r *walpb.Record) WALRecord {
 
 // EmptyProposal returns the raft message that appends an entry without data, like the first entry of a leader.
 func EmptyProposal(self uint64) *raftpb.Message {
-	return &raftpb.Message{Type: raftpb.MsgProp.Enum(), From: proto.Uint64(self), To: proto.Uint64(self), Entries: []*raftpb.Entry{{}}}
+	return &raftpb.Message{Type: raftpb.MsgProp.Enum(), From: new(self), To: new(self), Entries: []*raftpb.Entry{{}}}
 }
 
 // TimeoutNow returns the raft message that makes a member start an election.
 func TimeoutNow(self uint64) *raftpb.Message {
-	return &raftpb.Message{Type: raftpb.MsgTimeoutNow.Enum(), From: proto.Uint64(self), To: proto.Uint64(self)}
+	return &raftpb.Message{Type: raftpb.MsgTimeoutNow.Enum(), From: new(self), To: new(self)}
 }

@@ -49,8 +49,8 @@ func (s *Scope) adoptableObjects() []client.Object {
 	objects := slices.Clone(s.DesiredObjects)
 	for _, kind := range s.PKI.Kinds() {
 		objects = append(objects, &corev1.Secret{
-			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
-			ObjectMeta: metav1.ObjectMeta{Namespace: s.Cluster.Namespace, Name: kind.SecretName(s.Cluster.Name)},
+			TypeMeta:  metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
+			Namespace: s.Cluster.Namespace, Name: kind.SecretName(s.Cluster.Name),
 		})
 	}
 	return objects

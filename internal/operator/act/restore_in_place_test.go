@@ -5,7 +5,6 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -28,9 +27,9 @@ func TestIsSupersededBy(t *testing.T) {
 		"of a later epoch":                 {backup, "data-5-demo-0", "", false},
 		"survivor restore":                 {survivor, "data-2-demo-0", "4", false},
 	} {
-		pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: c.pvc, Annotations: map[string]string{
+		pvc := &corev1.PersistentVolumeClaim{Name: c.pvc, Annotations: map[string]string{
 			v1alpha1.AnnotationSuperseded: c.epoch,
-		}}}
+		}}
 		if got := isSupersededBy(c.restore, pvc); got != c.want {
 			t.Errorf("%s: isSupersededBy = %t", name, got)
 		}
@@ -40,9 +39,9 @@ func TestIsSupersededBy(t *testing.T) {
 // TestDeleteVerificationJobs verifies that the EtcdRestore's own Job is deleted, and that an unrelated Job with a
 // matching name is kept.
 func TestDeleteVerificationJobs(t *testing.T) {
-	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "back", UID: "uid"}}
+	r := &v1alpha1.EtcdRestore{Namespace: "prod", Name: "back", UID: "uid"}
 	r.Spec.Source = v1alpha1.RestoreSourceBackup
-	unrelatedJob := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: resource.SecondVerificationJobName(r.Name)}}
+	unrelatedJob := &batchv1.Job{Namespace: "prod", Name: resource.SecondVerificationJobName(r.Name)}
 	server := fake.NewClientBuilder().WithObjects(resource.VerificationJob(r, resource.RestoreFrom{}, resource.JobInputs{}), unrelatedJob).Build()
 	if err := (&Actor{Client: server, APIReader: server}).deleteVerificationJobs(t.Context(), r); err != nil {
 		t.Fatal(err)

@@ -76,7 +76,7 @@ func (a *Actor) restartMember(ctx context.Context, s *Scope, step action.Restart
 		return err
 	}
 	eviction := &policyv1.Eviction{
-		ObjectMeta:    metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name},
+		Namespace: pod.Namespace, Name: pod.Name,
 		DeleteOptions: &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &pod.UID}},
 	}
 	err = a.Client.SubResource("eviction").Create(ctx, pod, eviction)

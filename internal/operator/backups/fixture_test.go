@@ -6,7 +6,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
@@ -42,7 +41,7 @@ func newTestObserver(objects ...client.Object) Observer {
 }
 
 func newCluster(options ...func(*v1alpha1.EtcdCluster)) *v1alpha1.EtcdCluster {
-	c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: "demo", Namespace: "prod", UID: "cluster"}}
+	c := &v1alpha1.EtcdCluster{Name: "demo", Namespace: "prod", UID: "cluster"}
 	c.Spec.StoreName = "backups"
 	for _, change := range options {
 		change(c)
@@ -55,13 +54,13 @@ func setFormed(c *v1alpha1.EtcdCluster) { c.Status.ClusterID = "abc" }
 // newStore returns the EtcdBackupStore that newCluster names.
 func newStore(url, secret string) *v1alpha1.EtcdBackupStore {
 	return &v1alpha1.EtcdBackupStore{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "backups"}, Spec: v1alpha1.EtcdBackupStoreSpec{URL: url, SecretName: secret},
+		Namespace: "prod", Name: "backups", Spec: v1alpha1.EtcdBackupStoreSpec{URL: url, SecretName: secret},
 	}
 }
 
 // newSecret returns a Secret with a placeholder value for each key.
 func newSecret(name string, keys ...string) *corev1.Secret {
-	s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name}, Data: map[string][]byte{}}
+	s := &corev1.Secret{Namespace: "prod", Name: name, Data: map[string][]byte{}}
 	for _, key := range keys {
 		s.Data[key] = []byte("x")
 	}

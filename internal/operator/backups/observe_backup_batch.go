@@ -44,7 +44,7 @@ func (o Observer) observeBatch(ctx context.Context, b *v1alpha1.EtcdBackup, res 
 	job := &batchv1.Job{}
 	found, err := observe.GetIfExists(ctx, o.Cached, "Job", b.Namespace, resource.ConfirmJobName(b), job)
 	if found { // Any of the backups may own the Job.
-		owner := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: b.Namespace}}
+		owner := &v1alpha1.EtcdBackup{Namespace: b.Namespace}
 		owner.UID = ptr.Deref(metav1.GetControllerOf(job), metav1.OwnerReference{}).UID
 		res.ConfirmJob, batch.Job, err = o.ObserveJob(ctx, owner, job.Name)
 	}

@@ -27,7 +27,7 @@ func TestOutdatedBackup(t *testing.T) {
 		{name: "it waits for a quorum", secret: "right", reason: reason.QuorumLost},
 		{name: "it has begun, and its Job is gone", secret: "right", reason: reason.PodNotStarting, started: true},
 	} {
-		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly"}}
+		s := &v1alpha1.EtcdBackupSchedule{Namespace: "prod", Name: "nightly"}
 		s.Spec.ClusterName, s.Spec.Schedule, s.Spec.StoreName = "demo", "0 3 * * *", "backups"
 		b := resource.ScheduledBackup(s, newStore("s3://b", "wrong"), "nightly-202601010300")
 		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(c.reason)}}
@@ -70,13 +70,13 @@ func TestOutdatedBackupWithAJob(t *testing.T) {
 		}},
 		"it is the second Job": {change: func(j *batchv1.Job, _ *corev1.Pod) { j.UID = "second" }},
 	} {
-		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly"}}
+		s := &v1alpha1.EtcdBackupSchedule{Namespace: "prod", Name: "nightly"}
 		s.Spec.ClusterName, s.Spec.Schedule, s.Spec.StoreName = "demo", "0 3 * * *", "backups"
 		b := resource.ScheduledBackup(s, newStore("volume://bakcups", ""), "nightly-202601010300")
 		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(reason.PodNotStarting)}}
 		b.Status.StartTime, b.Status.Record.JobUID = new(metav1.NewTime(now)), "first"
-		job := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: resource.SaveJobName(b.Name), UID: "first"}}
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "a", Labels: map[string]string{batchv1.JobNameLabel: job.Name}}}
+		job := &batchv1.Job{Namespace: "prod", Name: resource.SaveJobName(b.Name), UID: "first"}
+		pod := &corev1.Pod{Namespace: "prod", Name: "a", Labels: map[string]string{batchv1.JobNameLabel: job.Name}}
 		c.change(job, pod)
 		b.Status.ScheduleName = s.Name
 		p := observeSchedule(t, s, b, job, pod, newStore("volume://backups", ""))

@@ -29,9 +29,9 @@ func TestFindReplacingRestore(t *testing.T) {
 		c.Status.Record.Restore = &v1alpha1.RestoreRecord{
 			Name: "back", Source: v1alpha1.RestoreSourceBackup, FormerClusterID: "a", StartTime: new(metav1.NewTime(now)),
 		}
-		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{
+		b := &v1alpha1.EtcdBackup{
 			CreationTimestamp: metav1.NewTime(now.Add(tc.createdAfter)), Labels: map[string]string{v1alpha1.LabelSchedule: tc.schedule},
-		}}
+		}
 		if got := findReplacingRestore(b, c); got != tc.want {
 			t.Errorf("%s: %q, want %q", tc.name, got, tc.want)
 		}

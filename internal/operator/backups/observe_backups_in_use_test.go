@@ -16,15 +16,15 @@ import (
 // retention and from the delete-data annotation.
 func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 	store := newStore("volume://backups/etcd", "")
-	s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{
+	s := &v1alpha1.EtcdBackupSchedule{
 		Namespace: "prod", Name: "hourly", CreationTimestamp: metav1.NewTime(now.Add(-24 * time.Hour)),
-	}}
+	}
 	s.Spec.ClusterName, s.Spec.Schedule = "demo", "0 * * * *"
 	s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1}
 	newBackup := func(startedAt time.Time) client.Object {
-		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{
+		b := &v1alpha1.EtcdBackup{
 			Namespace: "prod", UID: "u1", Name: timetable.Name(s.Name, startedAt), Labels: map[string]string{v1alpha1.LabelSchedule: s.Name},
-		}}
+		}
 		b.Spec.ClusterName, b.Status.StoreURL, b.Status.ScheduleName = "demo", store.Spec.URL, s.Name
 		b.Status.StartTime, b.Status.CompletionTime = new(metav1.NewTime(startedAt)), new(metav1.NewTime(startedAt.Add(time.Minute)))
 		b.Status.DeletionTime = new(metav1.NewTime(now))

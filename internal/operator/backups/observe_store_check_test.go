@@ -20,7 +20,7 @@ func TestStoreCheckNeedsCredentials(t *testing.T) {
 		"a Secret for something else":  {[]string{"tls.crt", "tls.key"}, false},
 		"credentials of another cloud": {[]string{"service-account.json"}, false},
 	} {
-		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "yearly", CreationTimestamp: metav1.NewTime(now.AddDate(0, 0, -8))}}
+		s := &v1alpha1.EtcdBackupSchedule{Namespace: "prod", Name: "yearly", CreationTimestamp: metav1.NewTime(now.AddDate(0, 0, -8))}
 		s.Spec.ClusterName, s.Spec.Schedule = "demo", "0 0 1 6 *"
 		p := observeSchedule(t, s, newCluster(setFormed), newStore("s3://bucket", "any"), newSecret("any", c.keys...))
 		if started := p.Check.Decision.Action == storecheck.Start; started != c.wantStart {

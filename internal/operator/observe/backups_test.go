@@ -12,7 +12,7 @@ import (
 
 // TestRunningBackup verifies that a restore waits only for an earlier backup of its own cluster that is making progress.
 func TestRunningBackup(t *testing.T) {
-	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", CreationTimestamp: metav1.NewTime(now)}}
+	r := &v1alpha1.EtcdRestore{Namespace: "prod", CreationTimestamp: metav1.NewTime(now)}
 	r.Spec.ClusterName = "demo"
 	for _, tc := range []struct {
 		cluster      string
@@ -28,7 +28,7 @@ func TestRunningBackup(t *testing.T) {
 		{"demo", reason.Complete, 0, ""},
 		{"other", reason.Running, 0, ""},
 	} {
-		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "safety", CreationTimestamp: metav1.NewTime(now.Add(tc.createdAfter))}}
+		b := &v1alpha1.EtcdBackup{Namespace: "prod", Name: "safety", CreationTimestamp: metav1.NewTime(now.Add(tc.createdAfter))}
 		b.Spec.ClusterName = tc.cluster
 		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Reason: string(tc.reason)}}
 		if got, err := newTestObserver(nil, b).findRunningBackup(t.Context(), r); err != nil || got != tc.want {

@@ -115,14 +115,14 @@ func TestBackupGoneDuringRestore(t *testing.T) {
 }
 
 func newTestRestore(from v1alpha1.BackupSelector) *v1alpha1.EtcdRestore {
-	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "back", UID: "u1"}}
+	r := &v1alpha1.EtcdRestore{Namespace: "prod", Name: "back", UID: "u1"}
 	r.Spec.ClusterName, r.Spec.Source, r.Spec.Backup = "demo", v1alpha1.RestoreSourceBackup, &from
 	return r
 }
 
 // newCompleteBackup returns a complete EtcdBackup named nightly, and its manifest.
 func newCompleteBackup(uid types.UID, sha256 string) (*v1alpha1.EtcdBackup, backupformat.Manifest) {
-	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly", UID: uid}}
+	b := &v1alpha1.EtcdBackup{Namespace: "prod", Name: "nightly", UID: uid}
 	b.Spec.ClusterName, b.Status.StoreURL = "demo", "volume://backups"
 	b.Status.SHA256, b.Status.EtcdVersion, b.Status.Revision = sha256, "3.7.3", 42
 	b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionTrue}}

@@ -16,7 +16,7 @@ import (
 )
 
 func newEndpointSlice(service string, conditions discoveryv1.EndpointConditions, ref *corev1.ObjectReference, address string) client.Object {
-	slice := withOwner(&discoveryv1.EndpointSlice{ObjectMeta: metav1.ObjectMeta{Name: service + "-x"}}, "")
+	slice := withOwner(&discoveryv1.EndpointSlice{Name: service + "-x"}, "")
 	slice.Labels[discoveryv1.LabelServiceName] = service
 	slice.Endpoints = []discoveryv1.Endpoint{{Addresses: []string{address}, Conditions: conditions, TargetRef: ref}}
 	return slice

@@ -14,7 +14,7 @@ import (
 )
 
 func newNode(name string, options ...func(*corev1.Node)) *corev1.Node {
-	n := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelHostname: "host-" + name}}}
+	n := &corev1.Node{Name: name, Labels: map[string]string{corev1.LabelHostname: "host-" + name}}
 	return applyOptions(n, options)
 }
 
@@ -29,7 +29,7 @@ func setNotReady(n *corev1.Node) {
 }
 
 func newPV(terms ...corev1.NodeSelectorTerm) *corev1.PersistentVolume {
-	pv := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "pv"}}
+	pv := &corev1.PersistentVolume{Name: "pv"}
 	if terms != nil {
 		pv.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: terms}}
 	}
@@ -77,7 +77,7 @@ func TestVolumeLoss(t *testing.T) {
 			[]client.Object{newPV(labelTerm(keyIn(host, "host-a"))), newNode("a", outOfService)},
 			`pinned to node "host-a", which is tainted node.kubernetes.io/out-of-service`,
 		},
-		{"the node lost its label", nil, []client.Object{newPV(labelTerm(keyIn(host, "a"))), &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "a"}}}, ""},
+		{"the node lost its label", nil, []client.Object{newPV(labelTerm(keyIn(host, "a"))), &corev1.Node{Name: "a"}}, ""},
 		{"pinned by the node's name, deleted", nil, []client.Object{newPV(nodeNameTerm("a")), newNode("b")}, `node "a", which was deleted`},
 		{"pinned by the node's name, there", nil, []client.Object{newPV(nodeNameTerm("a")), newNode("a")}, ""},
 		{"two nodes, one is left", nil, []client.Object{newPV(labelTerm(keyIn(host, "host-a", "host-b"))), newNode("b")}, ""},

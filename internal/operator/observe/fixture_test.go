@@ -94,7 +94,7 @@ func applyOptions[T any](o T, options []func(T)) T {
 
 func newCluster(options ...func(*v1alpha1.EtcdCluster)) *v1alpha1.EtcdCluster {
 	c := &v1alpha1.EtcdCluster{
-		ObjectMeta: metav1.ObjectMeta{Name: "demo", Namespace: "prod", UID: "cluster"},
+		Name: "demo", Namespace: "prod", UID: "cluster",
 		Spec: v1alpha1.EtcdClusterSpec{
 			Replicas: 3, Version: "3.7.3", StoreName: "backups",
 			Storage: v1alpha1.Storage{Size: quantity.MustParse("2Gi")},
@@ -117,22 +117,22 @@ func withOwner[T client.Object](o T, owner types.UID) T {
 
 func newStatefulSet(replicas int32) *appsv1.StatefulSet {
 	return withOwner(&appsv1.StatefulSet{
-		ObjectMeta: metav1.ObjectMeta{Name: "demo", UID: "set", CreationTimestamp: metav1.NewTime(now.Add(-time.Hour))},
-		Spec:       appsv1.StatefulSetSpec{Replicas: new(replicas)},
+		Name: "demo", UID: "set", CreationTimestamp: metav1.NewTime(now.Add(-time.Hour)),
+		Spec: appsv1.StatefulSetSpec{Replicas: new(replicas)},
 	}, "cluster")
 }
 
 func newPod(name string, owner types.UID, options ...func(*corev1.Pod)) *corev1.Pod {
-	p := withOwner(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{
+	p := withOwner(&corev1.Pod{
 		Name: name, UID: types.UID("uid-" + name), CreationTimestamp: metav1.NewTime(now.Add(-time.Hour)),
-	}}, owner)
+	}, owner)
 	p.Labels[v1alpha1.LabelServing] = "true"
 	return applyOptions(p, options)
 }
 
 func newPVC(name string, options ...func(*corev1.PersistentVolumeClaim)) *corev1.PersistentVolumeClaim {
 	c := withOwner(&corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{v1alpha1.AnnotationFormed: "abc"}},
+		Name: name, Annotations: map[string]string{v1alpha1.AnnotationFormed: "abc"},
 		Spec: corev1.PersistentVolumeClaimSpec{
 			VolumeName:       "pv",
 			StorageClassName: new("fast"),
@@ -147,7 +147,7 @@ func newPVC(name string, options ...func(*corev1.PersistentVolumeClaim)) *corev1
 
 // newSecret returns a Secret with a placeholder value for each key.
 func newSecret(name string, keys ...string) *corev1.Secret {
-	s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name}, Data: map[string][]byte{}}
+	s := &corev1.Secret{Namespace: "prod", Name: name, Data: map[string][]byte{}}
 	for _, key := range keys {
 		s.Data[key] = []byte("x")
 	}
@@ -184,6 +184,6 @@ func mustObserve(t *testing.T, o *Observer, c *v1alpha1.EtcdCluster) *Result {
 // newStore returns the EtcdBackupStore that newCluster names.
 func newStore(url, secret string) *v1alpha1.EtcdBackupStore {
 	return &v1alpha1.EtcdBackupStore{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "backups"}, Spec: v1alpha1.EtcdBackupStoreSpec{URL: url, SecretName: secret},
+		Namespace: "prod", Name: "backups", Spec: v1alpha1.EtcdBackupStoreSpec{URL: url, SecretName: secret},
 	}
 }

@@ -109,7 +109,7 @@ func TestJobWaitsForItsPVC(t *testing.T) {
 		Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable,
 		Message: "0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims. not found",
 	}}}}
-	pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "backups"}}
+	pvc := &corev1.PersistentVolumeClaim{Namespace: "prod", Name: "backups"}
 	pvc.Spec.StorageClassName, pvc.Status.Phase = new("typo"), corev1.ClaimPending
 	j := observeSaveJob(t, job, pod, pvc)
 	if j.PodProblem != `its PVC "backups" needs the StorageClass "typo", which does not exist` || !j.WaitsForPVC() || len(j.Advice) != 1 ||
@@ -120,8 +120,8 @@ func TestJobWaitsForItsPVC(t *testing.T) {
 
 func newJobNode(ready corev1.ConditionStatus) *corev1.Node {
 	return &corev1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: "node-1"},
-		Status:     corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: ready}}},
+		Name:   "node-1",
+		Status: corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: ready}}},
 	}
 }
 

@@ -189,7 +189,7 @@ func TestObjectsForClients(t *testing.T) {
 // member.
 func TestSurplusBudget(t *testing.T) {
 	newPDB := func(owner types.UID) *policyv1.PodDisruptionBudget {
-		return withOwner(&policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Name: "demo"}}, owner)
+		return withOwner(&policyv1.PodDisruptionBudget{Name: "demo"}, owner)
 	}
 	for name, tc := range map[string]struct {
 		cluster *v1alpha1.EtcdCluster

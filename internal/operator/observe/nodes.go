@@ -6,7 +6,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -113,7 +112,7 @@ func (n *NodeCache) readNextPage(ctx context.Context, live client.Reader) {
 	}
 	for _, node := range page.Items { // Cache only the fields that callers use.
 		n.nodes = append(n.nodes, corev1.Node{
-			ObjectMeta: metav1.ObjectMeta{Name: node.Name, Labels: node.Labels}, Spec: corev1.NodeSpec{Taints: node.Spec.Taints},
+			Name: node.Name, Labels: node.Labels, Spec: corev1.NodeSpec{Taints: node.Spec.Taints},
 			Status: corev1.NodeStatus{Allocatable: node.Status.Allocatable},
 		})
 	}

@@ -149,8 +149,7 @@ func (res *Result) initialReplicas() int {
 		}
 		return res.Desired.Replicas
 	}
-	for i := len(res.Observation.Members) - 1; i >= 0; i-- {
-		m := res.Observation.Members[i]
+	for i, m := range slices.Backward(res.Observation.Members) {
 		_, listed := res.Observation.Etcd.Members.ByPeerURL(m.PeerURL)
 		if m.Pod != state.PodAbsent || m.PVC != nil && m.PVC.ClusterID != 0 || listed {
 			return i + 1

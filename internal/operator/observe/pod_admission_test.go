@@ -60,9 +60,9 @@ func TestAdviceBeforeARollout(t *testing.T) {
 	sts.Spec.Template.Spec.Containers = []corev1.Container{{Resources: c.Spec.PodTemplate.Resources}}
 	small := corev1.ResourceList{"cpu": quantity.MustParse("4"), "memory": quantity.MustParse("8Gi")}
 	for want, obstacle := range map[string]client.Object{
-		`{"requests":{"cpu":"100m"}}`: &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Status: corev1.NodeStatus{Allocatable: small}},
+		`{"requests":{"cpu":"100m"}}`: &corev1.Node{Name: "a", Status: corev1.NodeStatus{Allocatable: small}},
 		`resourcequota team --type merge -p '{"spec":{"hard":{"cpu":"64"}}}'`: &corev1.ResourceQuota{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "team"}, Status: corev1.ResourceQuotaStatus{Hard: small},
+			Namespace: "prod", Name: "team", Status: corev1.ResourceQuotaStatus{Hard: small},
 		},
 	} {
 		o, res := newTestObserver(nil, obstacle), newUnreachableResult(newPod("demo-0", "set"), nil)
@@ -77,7 +77,7 @@ func TestAdviceBeforeARollout(t *testing.T) {
 // TestReplacementChecksBothTemplates verifies that a corrected spec unblocks a replacement only after the StatefulSet
 // has been updated.
 func TestReplacementChecksBothTemplates(t *testing.T) {
-	live := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "demo"}}
+	live := &appsv1.StatefulSet{Namespace: "prod", Name: "demo"}
 	next := live.DeepCopy()
 	next.Spec.Template.Spec.NodeSelector = map[string]string{"pool": "etcd"}
 	o := newTestObserver(nil)
@@ -101,9 +101,9 @@ func TestReplacementChecksBothTemplates(t *testing.T) {
 
 // TestQuotaRefusesTheJobsPod verifies that the problem of a Job that exceeds a quota includes advice.
 func TestQuotaRefusesTheJobsPod(t *testing.T) {
-	job := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "verify", UID: "job", CreationTimestamp: metav1.NewTime(now.Add(-time.Minute))}}
+	job := &batchv1.Job{Namespace: "shop", Name: "verify", UID: "job", CreationTimestamp: metav1.NewTime(now.Add(-time.Minute))}
 	event := &corev1.Event{
-		ObjectMeta:     metav1.ObjectMeta{Namespace: "shop", Name: "a"},
+		Namespace: "shop", Name: "a",
 		InvolvedObject: corev1.ObjectReference{Kind: "Job", Namespace: "shop", Name: "verify", UID: "job"},
 		Type:           corev1.EventTypeWarning, Reason: "FailedCreate", Message: "exceeded quota: team", LastTimestamp: metav1.NewTime(now),
 	}

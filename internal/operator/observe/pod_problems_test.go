@@ -25,7 +25,7 @@ import (
 func TestUnscheduled(t *testing.T) {
 	t.Parallel()
 	for age, wantTransient := range map[time.Duration]bool{0: true, 4 * time.Minute: true, 6 * time.Minute: false} {
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(now.Add(-age))}}
+		pod := &corev1.Pod{CreationTimestamp: metav1.NewTime(now.Add(-age))}
 		if problem := newTestObserver(nil).diagnoseScheduling(newCluster(), pod); problem != nil {
 			t.Errorf("a pod without a PodScheduled condition has %+v", problem)
 		}
@@ -54,8 +54,8 @@ func TestSlowProvisioner(t *testing.T) {
 		{"disk.example.com", 2 * time.Minute, false},
 		{"kubernetes.io/no-provisioner", 20 * time.Second, false},
 	} {
-		class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "disks"}, Provisioner: c.provisioner}
-		pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(now.Add(-c.age))}}
+		class := &storagev1.StorageClass{Name: "disks", Provisioner: c.provisioner}
+		pvc := &corev1.PersistentVolumeClaim{CreationTimestamp: metav1.NewTime(now.Add(-c.age))}
 		pvc.Spec.StorageClassName = &class.Name
 		problem, err := newTestObserver(nil, class).diagnosePendingPVC(t.Context(), newCluster(), pvc, pod, &state.Observation{})
 		if err != nil || problem == nil || problem.Reason != reason.VolumePending || problem.Transient != c.wantTransient {
@@ -76,9 +76,9 @@ func TestStorageClassAdvice(t *testing.T) {
 		"being restored":         {state.Observation{Record: state.Record{Restore: &state.RestoreRecord{}}}, "delete EtcdRestore"},
 		"an interrupted restore": {state.Observation{OtherEpochPVCs: []state.EpochPVC{{ClusterID: 1}}}, "set spec.storage.storageClassName to standard."},
 	} {
-		standard := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "standard"}}
+		standard := &storagev1.StorageClass{Name: "standard"}
 		standard.Annotations = map[string]string{"storageclass.kubernetes.io/is-default-class": "true"}
-		o := newTestObserver(nil, standard, &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "tape"}})
+		o := newTestObserver(nil, standard, &storagev1.StorageClass{Name: "tape"})
 		if got := o.adviseOnStorageClass(t.Context(), newPVC("data"), &c.obs).Text; !strings.Contains(got, c.want) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
@@ -88,10 +88,10 @@ func TestStorageClassAdvice(t *testing.T) {
 // TestAbsentPod verifies that a FailedCreate Event is reported as a problem until a SuccessfulCreate Event follows.
 func TestAbsentPod(t *testing.T) {
 	t.Parallel()
-	sts := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo", UID: "set"}}
+	sts := &appsv1.StatefulSet{Namespace: "shop", Name: "demo", UID: "set"}
 	newEvent := func(name, reason, message string, ago time.Duration) *corev1.Event {
 		return &corev1.Event{
-			ObjectMeta:     metav1.ObjectMeta{Namespace: "shop", Name: name},
+			Namespace: "shop", Name: name,
 			InvolvedObject: corev1.ObjectReference{Kind: "StatefulSet", Namespace: "shop", Name: "demo", UID: "set"},
 			Reason:         reason, Message: message, LastTimestamp: metav1.NewTime(now.Add(-ago)),
 		}
@@ -130,14 +130,14 @@ func TestMountFailsAfterANodesRestart(t *testing.T) {
 		"only before the restart": {corev1.ConditionFalse, time.Minute, time.Hour, false, false},
 		"mounted since":           {corev1.ConditionTrue, time.Minute, time.Second, false, false},
 	} {
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "demo-1", CreationTimestamp: ago(time.Hour)}, Status: corev1.PodStatus{
+		pod := &corev1.Pod{Name: "demo-1", CreationTimestamp: ago(time.Hour), Status: corev1.PodStatus{
 			Conditions: []corev1.PodCondition{{Type: corev1.PodReadyToStartContainers, Status: c.sandbox, LastTransitionTime: ago(c.restartAge)}},
 			ContainerStatuses: []corev1.ContainerStatus{{
 				Name: resource.ContainerName, LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}},
 			}},
 		}}
 		event := &corev1.Event{
-			ObjectMeta: metav1.ObjectMeta{Name: "event"}, InvolvedObject: corev1.ObjectReference{Kind: "Pod", Name: pod.Name},
+			Name: "event", InvolvedObject: corev1.ObjectReference{Kind: "Pod", Name: pod.Name},
 			Reason: "FailedMount", Message: "path does not exist", LastTimestamp: ago(c.failureAge),
 		}
 		problem, err := newTestObserver(nil, event).diagnosePodSetup(t.Context(), newCluster(), pod)
@@ -152,7 +152,7 @@ func TestMountFailsAfterANodesRestart(t *testing.T) {
 func TestFormerPodKeepsTheName(t *testing.T) {
 	t.Parallel()
 	for overdue, wantProblem := range map[time.Duration]bool{time.Second: false, 2 * time.Minute: true} {
-		old := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "demo-0", DeletionTimestamp: new(metav1.NewTime(now.Add(-overdue)))}}
+		old := &corev1.Pod{Name: "demo-0", DeletionTimestamp: new(metav1.NewTime(now.Add(-overdue)))}
 		res := &Result{statefulSet: newStatefulSet(1), leftoverPods: map[string]*corev1.Pod{old.Name: old}}
 		problem, err := newTestObserver(nil).diagnoseMember(t.Context(), newCluster(), res, &state.Member{Name: "demo-0"})
 		if err != nil || (problem != nil) != wantProblem || wantProblem && problem.Transient {
@@ -193,7 +193,7 @@ func TestSchedulingAdvice(t *testing.T) {
 		c, pod := withPodTemplate(t, tc.podTemplate), &corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{
 			{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: tc.cause},
 		}}}
-		node, controlPlane := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Spec: tc.node}, &corev1.Node{Spec: tainted}
+		node, controlPlane := &corev1.Node{Name: "a", Spec: tc.node}, &corev1.Node{Spec: tainted}
 		node.Status.Allocatable = corev1.ResourceList{"cpu": quantity.MustParse("4")}
 		controlPlane.Name, controlPlane.Labels = "0", map[string]string{"node-role.kubernetes.io/control-plane": ""}
 		problem := findSchedulingProblem(c, pod)

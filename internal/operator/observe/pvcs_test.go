@@ -66,7 +66,7 @@ func TestDescribeExpansion(t *testing.T) {
 
 func TestExpandableStorageClass(t *testing.T) {
 	newClass := func(allowExpansion *bool) *storagev1.StorageClass {
-		return &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "fast"}, AllowVolumeExpansion: allowExpansion}
+		return &storagev1.StorageClass{Name: "fast", AllowVolumeExpansion: allowExpansion}
 	}
 	for _, tc := range []struct {
 		name         string
@@ -94,7 +94,7 @@ func TestExpandableStorageClass(t *testing.T) {
 
 // TestExpandableBeforeAdvice verifies that the StorageClass is known when the planner advises a larger volume, before the spec asks for one.
 func TestExpandableBeforeAdvice(t *testing.T) {
-	class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "fast"}, AllowVolumeExpansion: new(true)}
+	class := &storagev1.StorageClass{Name: "fast", AllowVolumeExpansion: new(true)}
 	for _, status := range []memberapi.Etcd{{VolumeNearlyFull: true}, {DBSize: 240 << 20, Quota: 256 << 20}} {
 		res := newUnreachableResult(nil, newPVC("data-demo-0"))
 		res.Observation.Members[0].Agent, res.Desired.NewVolumeQuota = &memberapi.Report{Etcd: &status}, 256<<20

@@ -7,7 +7,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	quantity "k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
@@ -19,7 +18,7 @@ import (
 // and 6Gi more storage.
 func TestRestoreQuotaShortage(t *testing.T) {
 	newQuota := func(name corev1.ResourceName, hard, used string) *corev1.ResourceQuota {
-		return &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "limits"}, Status: corev1.ResourceQuotaStatus{
+		return &corev1.ResourceQuota{Namespace: "prod", Name: "limits", Status: corev1.ResourceQuotaStatus{
 			Hard: corev1.ResourceList{name: quantity.MustParse(hard)}, Used: corev1.ResourceList{name: quantity.MustParse(used)},
 		}}
 	}
@@ -56,8 +55,8 @@ func TestRestoreQuotaShortage(t *testing.T) {
 
 	defaultClassCluster := newCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.StorageClassName = nil })
 	pvc := &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "data-demo-0", Labels: map[string]string{v1alpha1.LabelCluster: defaultClassCluster.Name}},
-		Spec:       corev1.PersistentVolumeClaimSpec{StorageClassName: new("standard")},
+		Namespace: "prod", Name: "data-demo-0", Labels: map[string]string{v1alpha1.LabelCluster: defaultClassCluster.Name},
+		Spec: corev1.PersistentVolumeClaimSpec{StorageClassName: new("standard")},
 	}
 	got := observeQuotaShortage(t, newTestObserver(nil, pvc,
 		newQuota("standard.storageclass.storage.k8s.io/requests.storage", "11Gi", "6Gi")), defaultClassCluster)
@@ -71,7 +70,7 @@ func observeQuotaShortage(t *testing.T, o *Observer, c *v1alpha1.EtcdCluster) st
 	t.Helper()
 	res := &Result{
 		Desired:        buildDesired(c, now),
-		DesiredObjects: []client.Object{&appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}}},
+		DesiredObjects: []client.Object{&appsv1.StatefulSet{Namespace: c.Namespace, Name: c.Name}},
 	}
 	res.Observation.RestoreRequest = &state.RestoreRequest{}
 	res.Observation.RestoreRequest.Verification.State = state.JobSucceeded

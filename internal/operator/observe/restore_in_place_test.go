@@ -20,8 +20,8 @@ func TestBackupAfterSurvivor(t *testing.T) {
 	newRestore := func(name string, age time.Duration, spec v1alpha1.EtcdRestoreSpec) *v1alpha1.EtcdRestore {
 		spec.ClusterName, spec.ReplacesClusterID = "demo", cmp.Or(spec.ReplacesClusterID, "abc")
 		return &v1alpha1.EtcdRestore{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name, UID: types.UID(name), CreationTimestamp: metav1.NewTime(now.Add(-age))},
-			Spec:       spec,
+			Namespace: "prod", Name: name, UID: types.UID(name), CreationTimestamp: metav1.NewTime(now.Add(-age)),
+			Spec: spec,
 		}
 	}
 	inProgress := &v1alpha1.RestoreRecord{UID: "survivor"}
@@ -71,7 +71,7 @@ func TestUnlabelledEpochs(t *testing.T) {
 		"once it has formed on new ones":  {formed: true, request: verified, record: &state.RestoreRecord{UID: "back", Epoch: 1}},
 		"after an earlier restore's end":  {formed: true, request: verified, record: &state.RestoreRecord{UID: "earlier", Epoch: 1}, want: 1},
 	} {
-		o := newTestObserver(nil, &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "data-2-demo-0"}})
+		o := newTestObserver(nil, &corev1.PersistentVolumeClaim{Namespace: "prod", Name: "data-2-demo-0"})
 		res, etcdCluster := &Result{}, newCluster()
 		if c.formed {
 			setFormed(etcdCluster)
@@ -90,7 +90,7 @@ func TestUnlabelledEpochs(t *testing.T) {
 // TestMislabelledEpochs verifies that a PVC of a later epoch is found if any one of its labels is wrong.
 func TestMislabelledEpochs(t *testing.T) {
 	for label := range resource.CacheLabels("demo") {
-		pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "data-2-demo-0", Labels: resource.CacheLabels("demo")}}
+		pvc := &corev1.PersistentVolumeClaim{Namespace: "prod", Name: "data-2-demo-0", Labels: resource.CacheLabels("demo")}
 		pvc.Labels[label] = "other"
 		res := &Result{}
 		must(t, newTestObserver(nil, pvc).observeUnlabelledEpochs(t.Context(), newCluster(), res))

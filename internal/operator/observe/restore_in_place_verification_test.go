@@ -17,7 +17,7 @@ import (
 // TestVerificationWithoutItsPod verifies that a backup is verified again, and no later backup is selected, if the
 // completed pod is deleted while a restore waits.
 func TestVerificationWithoutItsPod(t *testing.T) {
-	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "back", UID: "back"}}
+	r := &v1alpha1.EtcdRestore{Namespace: "prod", Name: "back", UID: "back"}
 	jobCreatedAt := now.Add(-time.Minute)
 	observeAfterJob := func(name string) (out state.RestoreRequest, from resource.RestoreFrom) {
 		job := &batchv1.Job{ObjectMeta: newJobMeta(name, r, "EtcdRestore")}

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/advice"
@@ -26,9 +25,9 @@ func formatStoreProblem(p *state.Problem) string {
 // only if that ServiceAccount allows it.
 func TestIdentityIsAllowed(t *testing.T) {
 	newServiceAccount := func(name, annotation string) *corev1.ServiceAccount {
-		return &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{
+		return &corev1.ServiceAccount{
 			Namespace: "prod", Name: name, Annotations: map[string]string{v1alpha1.AnnotationBackups: annotation},
-		}}
+		}
 	}
 	credentials, endpointOnly := newSecret("keys", "access-key-id", "secret-access-key", "endpoint"), newSecret("place", "endpoint")
 	const annotateAdvice = "kubectl -n prod annotate --overwrite serviceaccount default etcd.quorate.dev/backups=true"

@@ -48,11 +48,11 @@ func TestUnusedPVCs(t *testing.T) {
 				cluster.Status.Record.Restore.CompletionTime = &later
 			}
 		}
-		pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: c.created}}
+		pvc := &corev1.PersistentVolumeClaim{CreationTimestamp: c.created}
 		pvc.Spec.VolumeName = c.volume
 		res := &Result{PVCs: map[etcd.MemberName]*corev1.PersistentVolumeClaim{"demo-0": pvc}}
 		if !c.restoreCreated.IsZero() {
-			res.Restore = &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: c.restoreCreated}}
+			res.Restore = &v1alpha1.EtcdRestore{CreationTimestamp: c.restoreCreated}
 		}
 		res.Observation.Members = []state.Member{{Name: "demo-0", PVC: &state.PVC{MemberID: c.memberID}}}
 		res.observeUnusedPVCs(cluster)

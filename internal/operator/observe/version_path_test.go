@@ -87,9 +87,9 @@ func TestChooseVersion(t *testing.T) {
 			if tc.restart {
 				c.Spec.Update.RestartAfter = new(metav1.Now())
 			}
-			pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{
+			pvc := &corev1.PersistentVolumeClaim{
 				Namespace: c.Namespace, Name: "data-demo-0", Labels: resource.Selector(c.Name), Annotations: map[string]string{v1alpha1.AnnotationVersion: tc.pvc},
-			}}
+			}
 			res := mustObserve(t, newTestObserver(nil, append(objectsWithVersions(c, tc.template, tc.pod), pvc)...), c)
 			if image := res.desiredStatefulSet().Spec.Template.Spec.Containers[0].Image; res.Desired.ChosenPatch() != tc.want || image != "member:"+tc.want {
 				t.Errorf("chose %q with the image %s, want %s", res.Desired.ChosenPatch(), image, tc.want)

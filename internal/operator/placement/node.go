@@ -7,7 +7,6 @@ import (
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	podresources "k8s.io/component-helpers/resource"
 	scheduling "k8s.io/component-helpers/scheduling/corev1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
@@ -45,7 +44,7 @@ func listNodes(ctx context.Context, reader client.Reader) (map[string]*corev1.No
 	nodes := map[string]*corev1.Node{}
 	return nodes, visitAll(ctx, reader, &corev1.NodeList{}, func(n *corev1.Node) {
 		nodes[n.Name] = &corev1.Node{
-			ObjectMeta: metav1.ObjectMeta{Name: n.Name, Labels: n.Labels, DeletionTimestamp: n.DeletionTimestamp}, Spec: n.Spec,
+			Name: n.Name, Labels: n.Labels, DeletionTimestamp: n.DeletionTimestamp, Spec: n.Spec,
 			Status: corev1.NodeStatus{Allocatable: n.Status.Allocatable, Conditions: n.Status.Conditions},
 		}
 	})

@@ -128,7 +128,7 @@ func TestDependencies(t *testing.T) {
 	if err != nil {
 		t.Fatalf("go list: %v", err)
 	}
-	for _, path := range strings.Fields(string(out)) {
+	for path := range strings.FieldsSeq(string(out)) {
 		root, _, _ := strings.Cut(path, "/")
 		inModule := strings.HasPrefix(path, "github.com/quorate/quorate/")
 		if strings.Contains(root, ".") && !inModule || root == "net" || root == "log" || root == "context" {

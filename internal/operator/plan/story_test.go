@@ -96,7 +96,7 @@ func (s *story) applyInput(d *datadriven.TestData) {
 	if s.followed, s.awaited = nil, ""; strings.Contains(d.Input, "advised ") {
 		given = s.readAdvice()
 	}
-	for _, line := range strings.Split(strings.TrimSpace(d.Input), "\n") {
+	for line := range strings.SplitSeq(strings.TrimSpace(d.Input), "\n") {
 		var err error
 		if arguments, isAdvised := strings.CutPrefix(line, "advised "); isAdvised {
 			err = s.followAdvice(given, strings.Fields(arguments))

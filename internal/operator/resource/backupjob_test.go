@@ -8,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apiresource "k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -25,7 +24,7 @@ func TestGoldenBackups(t *testing.T) {
 	}
 	cluster.Status.ClusterID = "c1d"
 
-	minimal := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly", UID: "0a1b2c3d-0000-4000-8000-000000000009"}}
+	minimal := &v1alpha1.EtcdBackup{Namespace: "prod", Name: "nightly", UID: "0a1b2c3d-0000-4000-8000-000000000009"}
 	minimal.Spec.ClusterName = "demo"
 	images.Store = v1alpha1.EtcdBackupStoreSpec{URL: "volume://backups/etcd/"}
 
@@ -53,7 +52,7 @@ func TestGoldenBackups(t *testing.T) {
 }
 
 func TestGoldenArchiver(t *testing.T) {
-	s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly", UID: "0a1b2c3d-0000-4000-8000-000000000010"}}
+	s := &v1alpha1.EtcdBackupSchedule{Namespace: "prod", Name: "nightly", UID: "0a1b2c3d-0000-4000-8000-000000000010"}
 	s.Spec.Archive = &v1alpha1.Archive{Interval: &v1alpha1.Duration{Duration: 5 * time.Second}}
 	in := defaultInputs()
 	in.Archived, in.Cluster.Status.ClusterID, in.Cluster.Status.Timeline = true, "c1", &v1alpha1.Timeline{ID: "c1", Lineage: "c1"}
@@ -64,7 +63,7 @@ func TestGoldenArchiver(t *testing.T) {
 
 func TestGoldenStoreCheck(t *testing.T) {
 	images := resource.JobInputs{BackupImage: "backup:v1"}
-	minimal := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly", UID: "0a1b2c3d-0000-4000-8000-000000000010"}}
+	minimal := &v1alpha1.EtcdBackupSchedule{Namespace: "prod", Name: "nightly", UID: "0a1b2c3d-0000-4000-8000-000000000010"}
 	minimal.Spec.ClusterName, images.Store.URL = "demo", "volume://backups/etcd/"
 	full := minimal.DeepCopy()
 	s3, cluster := images, defaultInputs().Cluster
@@ -94,7 +93,7 @@ func TestGoldenRestores(t *testing.T) {
 	store.Encryption = &v1alpha1.BackupEncryption{SecretName: "age"}
 	store.TrustedPublicKeys = []string{"-----BEGIN PUBLIC KEY-----\nMCow\n-----END PUBLIC KEY-----\n"}
 	volumes := map[etcd.MemberName]string{"demo-0": "v0", "demo-1": "v1", "demo-2": "v2"}
-	backup := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly", UID: "0a1b2c3d-0000-4000-8000-000000000009"}}
+	backup := &v1alpha1.EtcdBackup{Namespace: "prod", Name: "nightly", UID: "0a1b2c3d-0000-4000-8000-000000000009"}
 	volumeStore := v1alpha1.EtcdBackupStoreSpec{URL: "volume://backups", Encryption: store.Encryption}
 	backup.Spec.ClusterName, backup.Status.SHA256 = "other", strings.Repeat("5e", 32)
 	fromBackup := resource.RestoreFromBackup(backup, volumeStore, v1alpha1.BackupSelector{}, nil)
@@ -118,7 +117,7 @@ func TestGoldenRestores(t *testing.T) {
 
 // TestBackupName verifies that status.location takes precedence over the derived name, if it is in the backup's store.
 func TestBackupName(t *testing.T) {
-	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly", UID: "u1"}}
+	b := &v1alpha1.EtcdBackup{Namespace: "prod", Name: "nightly", UID: "u1"}
 	b.Spec.ClusterName, b.Status.StoreURL = "demo", "s3://bucket/etcd"
 	for location, want := range map[string]string{
 		"": "prod/demo/nightly.u1", "s3://bucket/etcd/prod/demo/nightly": "prod/demo/nightly", "s3://other/prod/demo/nightly": "prod/demo/nightly.u1",
@@ -134,7 +133,7 @@ func TestBackupName(t *testing.T) {
 func TestGoldenDrill(t *testing.T) {
 	source := fullInputs().Cluster
 	source.Status.Version = "3.6.16"
-	s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly", UID: "0a1b2c3d-0000-4000-8000-000000000002"}}
+	s := &v1alpha1.EtcdBackupSchedule{Namespace: "prod", Name: "nightly", UID: "0a1b2c3d-0000-4000-8000-000000000002"}
 	s.Spec.Drill = &v1alpha1.BackupDrill{}
 	minimal := resource.DrillCluster(s, defaultInputs().Cluster, "drill-nightly-202611280000", "nightly-202611270230", "system/a")
 	s.Spec.Drill = &v1alpha1.BackupDrill{Replicas: 3, Storage: v1alpha1.DrillStorage{Size: quantity("2Gi"), StorageClassName: new("cheap")}}

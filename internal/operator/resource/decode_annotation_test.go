@@ -5,13 +5,12 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // TestHugeQuantity verifies that a tenant cannot exhaust the operator's CPU and memory by writing a quantity with a
 // huge exponent into a pod annotation.
 func TestHugeQuantity(t *testing.T) {
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{}}}
+	pod := &corev1.Pod{Annotations: map[string]string{}}
 	done := make(chan struct{})
 	go func() {
 		defer close(done)

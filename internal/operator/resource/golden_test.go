@@ -38,7 +38,7 @@ func goldenCases() map[string]resource.Inputs {
 func defaultInputs() resource.Inputs {
 	return resource.Inputs{
 		Cluster: &v1alpha1.EtcdCluster{
-			ObjectMeta: metav1.ObjectMeta{Name: "demo", Namespace: "prod", UID: "0a1b2c3d-0000-4000-8000-000000000001"},
+			Name: "demo", Namespace: "prod", UID: "0a1b2c3d-0000-4000-8000-000000000001",
 			Spec: v1alpha1.EtcdClusterSpec{
 				Replicas: 3, Version: "3.7.3",
 				Storage: v1alpha1.Storage{Size: *quantity("8Gi"), WhenDeleted: v1alpha1.RetentionRetain},

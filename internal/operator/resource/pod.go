@@ -3,7 +3,6 @@ package resource
 import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 
@@ -22,16 +21,14 @@ const (
 func buildPodTemplate(in Inputs) corev1.PodTemplateSpec {
 	settings := podsettings.ForMembers(in.Cluster.Spec)
 	pod := corev1.PodTemplateSpec{
-		ObjectMeta: metav1.ObjectMeta{
-			Labels: mergeMaps(Labels(in.Cluster.Name), servingSelector(in.Cluster.Name)),
-			Annotations: map[string]string{
-				AnnotationConfigHash: hashJSON(in.restartInputs()),
-				AnnotationImage:      in.MemberImage,
-				AnnotationInputs:     string(mustMarshal(in.restartInputs())),
-				AnnotationInPlace:    string(mustMarshal(newInPlaceInputs(in.Cluster.Spec))),
-				// kubectl logs and exec work without -c, even if sidecars are injected.
-				"kubectl.kubernetes.io/default-container": ContainerName,
-			},
+		Labels: mergeMaps(Labels(in.Cluster.Name), servingSelector(in.Cluster.Name)),
+		Annotations: map[string]string{
+			AnnotationConfigHash: hashJSON(in.restartInputs()),
+			AnnotationImage:      in.MemberImage,
+			AnnotationInputs:     string(mustMarshal(in.restartInputs())),
+			AnnotationInPlace:    string(mustMarshal(newInPlaceInputs(in.Cluster.Spec))),
+			// kubectl logs and exec work without -c, even if sidecars are injected.
+			"kubectl.kubernetes.io/default-container": ContainerName,
 		},
 		Spec: corev1.PodSpec{
 			Containers:                    []corev1.Container{buildMemberContainer(in)},

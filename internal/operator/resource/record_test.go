@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
@@ -28,7 +27,7 @@ func TestRecord(t *testing.T) {
 	must(t, err)
 	for name, in := range goldenCases() {
 		in.Cluster.Namespace = "live-" + name
-		namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: in.Cluster.Namespace}}
+		namespace := &corev1.Namespace{Name: in.Cluster.Namespace}
 		must(t, server.Create(t.Context(), namespace))
 		recordLiveObjects(t, server, name, resource.BuildObjects(in))
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 func newLabelledCluster(name string) *v1alpha1.EtcdCluster {
-	c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name}, Spec: v1alpha1.EtcdClusterSpec{Replicas: 3}}
+	c := &v1alpha1.EtcdCluster{Namespace: "shop", Name: name, Spec: v1alpha1.EtcdClusterSpec{Replicas: 3}}
 	c.Spec.PodTemplate.Metadata.Labels, c.Spec.CommonMetadata.Labels = map[string]string{"team": "a"}, map[string]string{"site": "b"}
 	return c
 }
@@ -107,7 +107,7 @@ func TestDrillReportsNoSelector(t *testing.T) {
 	source := newLabelledCluster("demo")
 	constraint := parseFields[corev1.TopologySpreadConstraint](t, "labelSelector: {matchLabels: {team: a}}")
 	source.Spec.PodTemplate.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{constraint}
-	schedule := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Name: "daily"}}
+	schedule := &v1alpha1.EtcdBackupSchedule{Name: "daily"}
 	schedule.Spec.Drill = &v1alpha1.BackupDrill{}
 	if message := DescribeIneffectiveSelectors(DrillCluster(schedule, source, "drill", "backup", "system/a")).Explanation(); message != "" {
 		t.Error(message)

@@ -126,7 +126,7 @@ func TestMembersOfOneNode(t *testing.T) {
 // TestExtraMemberTakesNoNode verifies that a member with a new volume prefers the node that has only the extra member.
 func TestExtraMemberTakesNoNode(t *testing.T) {
 	t.Parallel()
-	cluster := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: "demo"}, Spec: v1alpha1.EtcdClusterSpec{Replicas: 3}}
+	cluster := &v1alpha1.EtcdCluster{Name: "demo", Spec: v1alpha1.EtcdClusterSpec{Replicas: 3}}
 	selector, err := metav1.LabelSelectorAsSelector(buildSpreadConstraints(Inputs{Cluster: cluster, StrictSpread: true})[1].LabelSelector)
 	if err != nil {
 		t.Fatal(err)

@@ -70,10 +70,8 @@ func annotateFormerPods(sts *appsv1.StatefulSet, pods []string) {
 func buildPVCTemplates(in Inputs) []corev1.PersistentVolumeClaim {
 	storage := in.Cluster.Spec.Storage
 	pvc := corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{
-			Name:   PVCTemplateName(Epoch(in.Cluster)),
-			Labels: CacheLabels(in.Cluster.Name),
-		},
+		Name:   PVCTemplateName(Epoch(in.Cluster)),
+		Labels: CacheLabels(in.Cluster.Name),
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes:      []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 			StorageClassName: storage.StorageClassName,

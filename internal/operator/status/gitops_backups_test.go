@@ -53,7 +53,7 @@ func TestBackupHealthInTools(t *testing.T) {
 	} {
 		o := observation{Cluster: backupplan.Cluster{Found: true, Formed: true, HasQuorum: true}}
 		c.change(&o)
-		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Generation: 1}}
+		b := &v1alpha1.EtcdBackup{Generation: 1}
 		b.Status = backups.ForBackup(b, o, backupplan.Next(o), "", metav1.Time{}, firstObserved)
 		status.WantHealth(t, name, b, c.first)
 		o.Outcome = backupplan.Next(o).Outcome
@@ -110,7 +110,7 @@ func TestScheduleHealthInTools(t *testing.T) {
 		"hibernated":      {func(v *view) { v.Schedule.Observation.Cluster.Hibernated = true }, "ClusterNotReady", suspended, suspended},
 		"restore":         {func(v *view) { v.Schedule.Observation.Cluster = summary.Cluster{Found: true, Restored: true} }, "ClusterNotReady", suspended, suspended},
 	} {
-		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Name: "nightly", Generation: 1}}
+		s := &v1alpha1.EtcdBackupSchedule{Name: "nightly", Generation: 1}
 		sc := &scope.Scope{Schedule: s}
 		v := view{Scope: sc, Archive: &archive.Part{}, Schedule: &schedule.Part{Scope: sc}, Drill: &drill.Part{Scope: sc}}
 		v.Prune, v.Check = &prune.Part{}, &storecheck.Part{}

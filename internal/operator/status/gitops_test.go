@@ -45,7 +45,7 @@ func wantHealth(t *testing.T, name string, object runtime.Object, want toolHealt
 // checkHealthyOnlyIfReady checks an invariant of all stories: no tool shows a cluster as healthy that is stalled or not ready.
 func checkHealthyOnlyIfReady(t *testing.T, s v1alpha1.EtcdClusterStatus) {
 	t.Helper()
-	got := assessHealth(t, &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Generation: s.ObservedGeneration}, Status: s})
+	got := assessHealth(t, &v1alpha1.EtcdCluster{Generation: s.ObservedGeneration, Status: s})
 	works := meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionReady) && !meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionStalled)
 	if !works && (got.argo == healthy.argo || got.kstatus == healthy.kstatus) {
 		t.Errorf("got %v for %v", got, s.Conditions)
@@ -87,7 +87,7 @@ func TestClusterHealthInTools(t *testing.T) {
 			Etcd:    state.EtcdView{QuorumReadOK: true, ClusterID: 0xc1, Members: etcd.Members{{ID: 0xa0, PeerURLs: []string{url}}}},
 		}
 		c.change(&v)
-		wantHealth(t, name, &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Generation: 1}, Status: ForCluster(v, nil, firstObserved)}, c.want)
+		wantHealth(t, name, &v1alpha1.EtcdCluster{Generation: 1, Status: ForCluster(v, nil, firstObserved)}, c.want)
 	}
 }
 
@@ -106,7 +106,7 @@ func TestRestoreHealthInTools(t *testing.T) {
 		{decision.RestoreStatus{Reason: reason.DryRun}, healthy, healthy},
 		{decision.RestoreStatus{Reason: reason.DryRunBlocked}, blockedDryRun, blockedDryRun},
 	} {
-		r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Generation: 1}}
+		r := &v1alpha1.EtcdRestore{Generation: 1}
 		r.Status = ForRestore(r, nil, c.progress, firstObserved)
 		wantHealth(t, string(c.progress.Reason), r, c.first)
 		r.Status = ForRestore(r, nil, c.progress, afterGracePeriod)

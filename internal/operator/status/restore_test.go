@@ -36,7 +36,7 @@ func TestDryRunIsNeitherStalledNorReconciling(t *testing.T) {
 }
 
 func TestRestoreNamesOtherHistory(t *testing.T) {
-	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", UID: "u1"}, Spec: v1alpha1.EtcdRestoreSpec{ClusterName: "demo"}}
+	r := &v1alpha1.EtcdRestore{Namespace: "prod", UID: "u1", Spec: v1alpha1.EtcdRestoreSpec{ClusterName: "demo"}}
 	c := &v1alpha1.EtcdCluster{}
 	c.Status.Record.Restore = &v1alpha1.RestoreRecord{UID: "u1", Reached: &v1alpha1.RestorePoint{FromArchive: true, OtherHistory: "later.u2"}}
 	for _, s := range []decision.RestoreStatus{

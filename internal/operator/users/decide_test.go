@@ -21,7 +21,7 @@ import (
 )
 
 func newUser(name string) *v1alpha1.EtcdUser {
-	return &v1alpha1.EtcdUser{ObjectMeta: metav1.ObjectMeta{Name: name, UID: "01234567-89ab-cdef-0123-456789abcdef"}}
+	return &v1alpha1.EtcdUser{Name: name, UID: "01234567-89ab-cdef-0123-456789abcdef"}
 }
 
 // appName appears as APP in the expected changes.

@@ -8,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -100,7 +99,7 @@ func IsExternal(name string) bool { return strings.HasPrefix(name, v1alpha1.Exte
 // GetSource is GetCluster for a command that also accepts an external etcd. For that, the result has only a name and a namespace.
 func (s *Session) GetSource(ctx context.Context, args []string) (*v1alpha1.EtcdCluster, error) {
 	if len(args) > 0 && IsExternal(args[0]) {
-		return &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: s.Namespace, Name: args[0]}}, nil
+		return &v1alpha1.EtcdCluster{Namespace: s.Namespace, Name: args[0]}, nil
 	}
 	return s.GetCluster(ctx, args)
 }

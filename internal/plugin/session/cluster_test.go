@@ -15,8 +15,8 @@ import (
 func TestDeletedClusterNamesPVCs(t *testing.T) {
 	newPVC := func(cluster, ordinal string, phase corev1.PersistentVolumeClaimPhase) *corev1.PersistentVolumeClaim {
 		return &corev1.PersistentVolumeClaim{
-			ObjectMeta: metav1.ObjectMeta{Name: "data-" + cluster + "-" + ordinal, Labels: etcdcluster.MemberLabels(cluster)},
-			Status:     corev1.PersistentVolumeClaimStatus{Phase: phase},
+			Name: "data-" + cluster + "-" + ordinal, Labels: etcdcluster.MemberLabels(cluster),
+			Status: corev1.PersistentVolumeClaimStatus{Phase: phase},
 		}
 	}
 	terminating := newPVC("gone", "0", corev1.ClaimBound)

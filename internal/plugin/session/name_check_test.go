@@ -23,7 +23,7 @@ func TestCheckNameAvailable(t *testing.T) {
 	sess := plugintest.NewSession(t, nil, leftoverPVC, &appsv1.StatefulSet{ObjectMeta: objectMeta("etcd")}, &corev1.Service{ObjectMeta: objectMeta("old-client")},
 		&corev1.PersistentVolumeClaim{ObjectMeta: objectMeta("data-left-0")})
 	checkName := func(name string) error {
-		return sess.CheckNameAvailable(t.Context(), &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name}})
+		return sess.CheckNameAvailable(t.Context(), &v1alpha1.EtcdCluster{Namespace: "prod", Name: name})
 	}
 	plugintest.RequireExitCode(t, checkName("demo"), exit.Usage, "kubectl delete pvc -l etcd.quorate.dev/cluster=demo")
 	plugintest.RequireExitCode(t, checkName("etcd"), exit.Usage, "StatefulSet etcd already exists")
@@ -48,7 +48,7 @@ func TestNameOfMovedCluster(t *testing.T) {
 		{claim + `}`, v1alpha1.RetentionRetain, "Choose another name", false},
 	} {
 		c := &v1alpha1.EtcdCluster{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "demo", Annotations: map[string]string{v1alpha1.AnnotationMovedTo: test.claim}},
+			Namespace: "prod", Name: "demo", Annotations: map[string]string{v1alpha1.AnnotationMovedTo: test.claim},
 		}
 		c.Spec.Hibernated, c.Spec.Storage.WhenDeleted = true, test.whenDeleted
 

@@ -45,10 +45,10 @@ func newCluster(t *testing.T, members int) *cluster {
 	startKubelet(t)
 	c := &cluster{t: t, namespace: "plugin-" + rand.String(5)}
 	size := resource.MustParse("1Gi")
-	createObjects(t, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.namespace}})
+	createObjects(t, &corev1.Namespace{Name: c.namespace})
 	createObjects(t, &v1alpha1.EtcdCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo"},
-		Spec:       v1alpha1.EtcdClusterSpec{Replicas: int32(members), Version: "3.7.3", Storage: v1alpha1.Storage{Size: size}},
+		Namespace: c.namespace, Name: "demo",
+		Spec: v1alpha1.EtcdClusterSpec{Replicas: int32(members), Version: "3.7.3", Storage: v1alpha1.Storage{Size: size}},
 	})
 	for i := range members {
 		c.pods = append(c.pods, c.createReadyPod(fmt.Sprintf("demo-%d", i)))
@@ -61,9 +61,9 @@ func newCluster(t *testing.T, members int) *cluster {
 func (c *cluster) createReadyPod(name string) *corev1.Pod {
 	c.t.Helper()
 	p := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: name, Labels: map[string]string{
+		Namespace: c.namespace, Name: name, Labels: map[string]string{
 			v1alpha1.LabelCluster: "demo", "app.kubernetes.io/component": "member", v1alpha1.LabelServing: "true",
-		}},
+		},
 		Spec: corev1.PodSpec{NodeName: nodeName, Containers: []corev1.Container{{
 			Name: "member", Image: "member", Env: []corev1.EnvVar{{Name: "PASSWORD", Value: secretValue}},
 		}, {Name: "mesh", Image: "mesh"}}}, // an injected sidecar
@@ -137,7 +137,7 @@ func (c *cluster) issueCertificates() (pki.Plan, map[pki.Kind]pki.Content) {
 		}
 		secrets[kind] = content
 	}
-	createObjects(c.t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo-client-tls"}, Data: secrets[pki.ClientTLS]})
+	createObjects(c.t, &corev1.Secret{Namespace: c.namespace, Name: "demo-client-tls", Data: secrets[pki.ClientTLS]})
 	return plan, secrets
 }
 

@@ -143,7 +143,7 @@ func TestPluginBackup(t *testing.T) {
 	user := c.newUserFor("backup")
 	assertContains(t, user.run(2, "", "backup", "demo"), "kind: EtcdBackupStore")
 	createStore(t, c.namespace)
-	prototype := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}
+	prototype := &v1alpha1.EtcdBackup{Namespace: c.namespace}
 	startFakeController(t, prototype, &v1alpha1.EtcdBackupList{}, func(b *v1alpha1.EtcdBackup) bool {
 		if len(b.Status.Conditions) > 0 {
 			return false
@@ -174,7 +174,7 @@ func TestPluginRestore(t *testing.T) {
 	c := newCluster(t, 1)
 	c.updateStatus(func(o *v1alpha1.EtcdCluster) { o.Status.ClusterID = "c01" })
 	user := c.newUserFor("restore")
-	prototype := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}
+	prototype := &v1alpha1.EtcdRestore{Namespace: c.namespace}
 	startFakeController(t, prototype, &v1alpha1.EtcdRestoreList{}, func(r *v1alpha1.EtcdRestore) bool {
 		if r.Status.ObservedGeneration == r.Generation {
 			return false
@@ -197,8 +197,8 @@ func TestPluginRestore(t *testing.T) {
 	assertContains(t, user.run(2, "", "restore", "demo"), "no EtcdBackup")
 	assertContains(t, user.run(2, "", "restore", "demo", "--backup", "first", "--dry-run"), "no EtcdBackup first")
 	backup := &v1alpha1.EtcdBackup{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "first"},
-		Spec:       v1alpha1.EtcdBackupSpec{ClusterName: "demo", StoreName: "main"},
+		Namespace: c.namespace, Name: "first",
+		Spec: v1alpha1.EtcdBackupSpec{ClusterName: "demo", StoreName: "main"},
 	}
 	createObjects(t, backup)
 	createStore(t, c.namespace)
@@ -233,8 +233,8 @@ func TestPluginCompletes(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3)
 	createObjects(t, &v1alpha1.EtcdBackup{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "nightly"},
-		Spec:       v1alpha1.EtcdBackupSpec{ClusterName: "demo", StoreName: "main"},
+		Namespace: c.namespace, Name: "nightly",
+		Spec: v1alpha1.EtcdBackupSpec{ClusterName: "demo", StoreName: "main"},
 	})
 	user := c.newUserFor("restore")
 	createStore(t, c.namespace)

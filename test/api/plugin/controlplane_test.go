@@ -13,7 +13,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -27,7 +26,7 @@ import (
 func TestPluginControlPlane(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1)
-	createObjects(t, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "control-plane", Labels: map[string]string{"node-role.kubernetes.io/control-plane": ""}}})
+	createObjects(t, &corev1.Node{Name: "control-plane", Labels: map[string]string{"node-role.kubernetes.io/control-plane": ""}})
 	etcdAddress := c.startPlaintextEtcd()
 	var leftoverPod *corev1.Pod
 	for range 2 {
@@ -88,8 +87,8 @@ func scheduleExplorerPod(t *testing.T, leftoverPod *corev1.Pod) *corev1.Pod {
 		return errNotYet
 	})
 	binding := &corev1.Binding{
-		ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name},
-		Target:     corev1.ObjectReference{Kind: "Node", Name: nodeName},
+		Namespace: pod.Namespace, Name: pod.Name,
+		Target: corev1.ObjectReference{Kind: "Node", Name: nodeName},
 	}
 	if err := server.SubResource("binding").Create(t.Context(), &pod, binding); err != nil {
 		t.Fatal(err)

@@ -224,7 +224,7 @@ func TestPluginReport(t *testing.T) {
 	c.startEtcd()
 	setPodLog(c.pods[0], "2026-12-22T20:00:01Z a line\n"+`2026-12-22T20:00:02Z {"msg":"slow","request":"`+secretValue+`"}`+"\n")
 	createObjects(t, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo-other"},
+		Namespace: c.namespace, Name: "demo-other",
 		StringData: map[string]string{"password": secretValue},
 	})
 	files := extractArchive(t, c.newUserFor("report").run(0, "", "report", "demo", "-o", "-"))

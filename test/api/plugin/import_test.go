@@ -18,7 +18,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
@@ -127,11 +126,11 @@ func playMove(t *testing.T, c *v1alpha1.EtcdCluster, source *clientv3.Client, ha
 func (c *cluster) startSourceEtcd() *clientv3.Client {
 	c.t.Helper()
 	labels := map[string]string{"app": "old"}
-	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "old"}, Spec: appsv1.StatefulSetSpec{
-		Replicas: ptr.To[int32](1), ServiceName: "old", Selector: &metav1.LabelSelector{MatchLabels: labels},
+	set := &appsv1.StatefulSet{Namespace: c.namespace, Name: "old", Spec: appsv1.StatefulSetSpec{
+		Replicas: new(int32(1)), ServiceName: "old", Selector: &metav1.LabelSelector{MatchLabels: labels},
 		Template: corev1.PodTemplateSpec{
-			ObjectMeta: metav1.ObjectMeta{Labels: labels},
-			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "etcd", Image: "etcd"}}},
+			Labels: labels,
+			Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: "etcd", Image: "etcd"}}},
 		},
 	}}
 	createObjects(c.t, set)

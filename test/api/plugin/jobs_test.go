@@ -14,7 +14,6 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/test/freeport"
@@ -33,14 +32,14 @@ func (c *cluster) runJobs(dir string) *atomic.Int32 {
 	var running sync.WaitGroup
 	c.t.Cleanup(running.Wait)
 	started, count := map[string]bool{}, &atomic.Int32{}
-	startFakeController(c.t, &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}, &batchv1.JobList{}, func(job *batchv1.Job) bool {
+	startFakeController(c.t, &batchv1.Job{Namespace: c.namespace}, &batchv1.JobList{}, func(job *batchv1.Job) bool {
 		if started[job.Name] {
 			return false
 		}
 		started[job.Name] = true
 		count.Add(1)
 		template, result := job.Spec.Template.DeepCopy(), filepath.Join(work, job.Name)
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: job.Name, Labels: template.Labels}, Spec: template.Spec}
+		pod := &corev1.Pod{Namespace: c.namespace, Name: job.Name, Labels: template.Labels, Spec: template.Spec}
 		pod.Spec.NodeName = nodeName
 		request := backuppod.RequestOf(job)
 		request.Store.URL, request.Paths.Scratch, request.Paths.Result = "file://"+dir, work, result

@@ -16,7 +16,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/httpstream"      //nolint:staticcheck // client-go asks for these types still
 	"k8s.io/apimachinery/pkg/util/httpstream/spdy" //nolint:staticcheck // as above
 	"k8s.io/client-go/tools/portforward"
@@ -44,7 +43,7 @@ func startKubelet(t *testing.T) {
 		httpServer := httptest.NewTLSServer(mux) // It is never closed, because all tests share it.
 		_, port, _ := net.SplitHostPort(httpServer.Listener.Addr().String())
 		portNumber, _ := strconv.Atoi(port)
-		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: nodeName}}
+		node := &corev1.Node{Name: nodeName}
 		createObjects(t, node)
 		node.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: "127.0.0.1"}}
 		node.Status.DaemonEndpoints.KubeletEndpoint.Port = int32(portNumber)

@@ -130,7 +130,7 @@ func withCondition(
 // startFakeOperator runs startFakeController for the EtcdClusters in the namespace.
 func (c *cluster) startFakeOperator(reconcile func(*v1alpha1.EtcdCluster) bool) {
 	c.t.Helper()
-	startFakeController(c.t, &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}, &v1alpha1.EtcdClusterList{}, reconcile)
+	startFakeController(c.t, &v1alpha1.EtcdCluster{Namespace: c.namespace}, &v1alpha1.EtcdClusterList{}, reconcile)
 }
 
 // suggestedCommand returns a command as the plugin suggests it, including this user's connection flags.

@@ -54,8 +54,8 @@ func TestPluginDrill(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1)
 	s := &v1alpha1.EtcdBackupSchedule{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "nightly"},
-		Spec:       v1alpha1.EtcdBackupScheduleSpec{ClusterName: "demo", Schedule: "@daily", Drill: &v1alpha1.BackupDrill{}},
+		Namespace: c.namespace, Name: "nightly",
+		Spec: v1alpha1.EtcdBackupScheduleSpec{ClusterName: "demo", Schedule: "@daily", Drill: &v1alpha1.BackupDrill{}},
 	}
 	createObjects(t, s)
 	startFakeController(t, s, &v1alpha1.EtcdBackupScheduleList{}, func(s *v1alpha1.EtcdBackupSchedule) bool {

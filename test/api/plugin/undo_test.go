@@ -17,7 +17,6 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -46,7 +45,7 @@ func newUndoFixture(t *testing.T, spec *v1alpha1.Archive) *undoFixture {
 	f := &undoFixture{c, realarchive.New(t, etcd, dir, c.namespace, time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)), etcd, c.newAdmin(), jobs}
 	c.updateStatus(func(o *v1alpha1.EtcdCluster) { o.Status.ClusterID = f.Timeline.ID.String() })
 	createStore(t, c.namespace)
-	schedule := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "nightly"}}
+	schedule := &v1alpha1.EtcdBackupSchedule{Namespace: c.namespace, Name: "nightly"}
 	schedule.Spec.ClusterName, schedule.Spec.StoreName, schedule.Spec.Schedule, schedule.Spec.Archive = "demo", "main", "0 3 * * *", spec
 	createObjects(t, schedule)
 	return f

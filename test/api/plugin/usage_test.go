@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -46,7 +45,7 @@ func TestPluginRevert(t *testing.T) {
 // TestPluginUsageControlPlane is not parallel, because TestPluginControlPlane would take its pod.
 func TestPluginUsageControlPlane(t *testing.T) {
 	c := newCluster(t, 1)
-	createObjects(t, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: c.namespace, Labels: map[string]string{"node-role.kubernetes.io/control-plane": ""}}})
+	createObjects(t, &corev1.Node{Name: c.namespace, Labels: map[string]string{"node-role.kubernetes.io/control-plane": ""}})
 	args := c.newAdmin().withConnectionFlags([]string{"usage", "--control-plane", "--prefix=/registry/", "-ojson"})
 	out, errOut, exitCodes := &syncBuffer{}, &syncBuffer{}, make(chan int, 1)
 	go func() {

@@ -72,7 +72,7 @@ func TestPluginEtcdUser(t *testing.T) {
 	assertContains(t, etcdctl("--etcd-user orders -- get private", "ETCDCTL_USER=root:secret"), "permission denied")
 	assertContains(t, user.run(0, "", "usage", "demo", "--etcd-user=admin"), "private")
 	assertContains(t, user.run(1, "", "usage", "demo", "--etcd-user=typo"), "demo-user-typo", "etcdusers")
-	createObjects(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo-user-taken"}})
+	createObjects(t, &corev1.Secret{Namespace: c.namespace, Name: "demo-user-taken"})
 	assertContains(t, user.run(1, "", "usage", "demo", "--etcd-user=taken"), "does not belong")
 	ui := user.withConnectionFlags([]string{"ui", "demo", "--no-browser", "--etcd-user=orders"})
 	assertContains(t, fetchFromUI(t, ui, "targets/demo/level"), base64.RawURLEncoding.EncodeToString([]byte("orders")))
@@ -94,10 +94,10 @@ func (c *cluster) startEtcdWithUserSecrets() string {
 	admin := maps.Clone(orders)
 	admin[v1alpha1.SecretKeyUsername], admin[v1alpha1.SecretKeyPassword] = []byte("root"), []byte("secret")
 	for name, content := range map[string]pki.Content{"orders": orders, "admin": admin} {
-		u := &v1alpha1.EtcdUser{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: name}, Spec: v1alpha1.EtcdUserSpec{ClusterName: "demo", Admin: true}}
+		u := &v1alpha1.EtcdUser{Namespace: c.namespace, Name: name, Spec: v1alpha1.EtcdUserSpec{ClusterName: "demo", Admin: true}}
 		createObjects(c.t, u)
 		owners := []metav1.OwnerReference{*metav1.NewControllerRef(u, v1alpha1.GroupVersion.WithKind(v1alpha1.KindEtcdUser))}
-		createObjects(c.t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: u.SecretName(), OwnerReferences: owners}, Data: content})
+		createObjects(c.t, &corev1.Secret{Namespace: c.namespace, Name: u.SecretName(), OwnerReferences: owners, Data: content})
 	}
 	writeFile := func(key string) string {
 		path := filepath.Join(c.t.TempDir(), key)

@@ -44,7 +44,7 @@ func Register(ctx context.Context, client kubernetes.Interface, l state.Layout, 
 		}
 	}
 	_, err := client.StorageV1().StorageClasses().Create(ctx, &storagev1.StorageClass{
-		ObjectMeta:        metav1.ObjectMeta{Name: "standard", Annotations: map[string]string{"storageclass.kubernetes.io/is-default-class": "true"}},
+		Name: "standard", Annotations: map[string]string{"storageclass.kubernetes.io/is-default-class": "true"},
 		Provisioner:       provision.Name,
 		VolumeBindingMode: new(storagev1.VolumeBindingWaitForFirstConsumer),
 	}, metav1.CreateOptions{})
@@ -57,9 +57,9 @@ func Register(ctx context.Context, client kubernetes.Interface, l state.Layout, 
 // nodeObject returns a Node that is always Ready. Its capacity only serves the scheduler, and is not enforced.
 func nodeObject(c *state.Cluster, n state.Node) *corev1.Node {
 	return &corev1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: n.Name, Labels: map[string]string{
+		Name: n.Name, Labels: map[string]string{
 			corev1.LabelHostname: n.Name, corev1.LabelTopologyZone: n.Zone(), corev1.LabelOSStable: runtime.GOOS, corev1.LabelArchStable: runtime.GOARCH,
-		}},
+		},
 		Status: corev1.NodeStatus{
 			Capacity: corev1.ResourceList{
 				corev1.ResourceCPU: resource.MustParse("8"), corev1.ResourceMemory: resource.MustParse("32Gi"),

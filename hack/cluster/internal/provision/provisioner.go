@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/sig-storage-lib-external-provisioner/v13/controller"
 
 	"github.com/quorate/quorate/hack/cluster/internal/storage"
@@ -93,7 +92,7 @@ func newPersistentVolume(o controller.ProvisionOptions, v storage.Volume) *corev
 	hostname := corev1.NodeSelectorRequirement{
 		Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: []string{o.SelectedNodeName},
 	}
-	pv := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: o.PVName}}
+	pv := &corev1.PersistentVolume{Name: o.PVName}
 	pv.Spec = corev1.PersistentVolumeSpec{
 		AccessModes:  o.PVC.Spec.AccessModes,
 		MountOptions: o.StorageClass.MountOptions,

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -41,7 +40,7 @@ func (p *Part) Act(ctx context.Context, a *act.Actor) (*scope.Event, error) {
 	}
 
 	p.Observation = p.Observation.AfterAction(d, now)
-	related := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: p.Scope.Schedule.Namespace, Name: d.Name}}
+	related := &v1alpha1.EtcdCluster{Namespace: p.Scope.Schedule.Namespace, Name: d.Name}
 	return &scope.Event{Action: string(d.Action), Reason: reason.Drilling, Message: message.New(d.ActionMessage), Related: related}, nil
 }
 

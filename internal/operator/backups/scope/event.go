@@ -1,7 +1,6 @@
 package scope
 
 import (
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/quorate/quorate/api/reason"
@@ -21,7 +20,7 @@ type Event struct {
 
 // BackupReference returns the value of Event.Related for an EtcdBackup of the schedule.
 func (sc *Scope) BackupReference(name string) runtime.Object {
-	return &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: sc.Schedule.Namespace, Name: name}}
+	return &v1alpha1.EtcdBackup{Namespace: sc.Schedule.Namespace, Name: name}
 }
 
 // CreateError is the error of an action that creates an object. If the API server has rejected the object, the status says so.

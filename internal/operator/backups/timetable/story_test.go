@@ -157,7 +157,7 @@ func runDrillCommand(a commandArgs) string {
 	}
 	state := State{Created: created}
 	var backups []Backup
-	for _, line := range strings.Split(a.d.Input, "\n") {
+	for line := range strings.SplitSeq(a.d.Input, "\n") {
 		words := strings.Fields(line)
 		switch {
 		case len(words) < 2:

@@ -76,8 +76,8 @@ func podsToWake(c *state.Cluster) int {
 	if !c.WasFormed() {
 		return c.TargetSize()
 	}
-	for i := len(c.Members) - 1; i >= 0; i-- {
-		if c.Members[i].PVC != nil {
+	for i, m := range slices.Backward(c.Members) {
+		if m.PVC != nil {
 			return i + 1
 		}
 	}

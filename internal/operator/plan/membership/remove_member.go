@@ -2,6 +2,7 @@ package membership
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
@@ -88,8 +89,8 @@ func RemoveMember(c *state.Cluster) *decision.Decision {
 // removalCandidates groups the voters that should leave by cause, each group in the order of removal.
 func removalCandidates(c *state.Cluster) (toReplace, excess, toMigrate []state.ListedMember) {
 	voters := c.Voters()
-	for i := len(voters) - 1; i >= 0; i-- {
-		switch voter := voters[i]; {
+	for _, voter := range slices.Backward(voters) {
+		switch {
 		case RemovalCause(c, voter) == "":
 		case c.MayHaveUniqueKeys(voter.Entry.ID) && c.MemberToReplace != voter.Entry.ID: // Its keys may be the correct ones.
 		case state.LosesVolumeWithPod(*voter.Replica):

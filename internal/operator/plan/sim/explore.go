@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"hash/maphash"
+	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -222,8 +223,8 @@ func traceTo(start State, edges []edge, index int) []string {
 	}
 	var trace []string
 	s := start
-	for i := len(choices) - 1; i >= 0; i-- {
-		tr := s.Transitions()[choices[i]]
+	for _, choice := range slices.Backward(choices) {
+		tr := s.Transitions()[choice]
 		trace = append(trace, tr.String())
 		s = tr.target
 	}

@@ -52,7 +52,7 @@ func TestStories(t *testing.T) {
 
 func (s *State) playTrace(t *testing.T, d *datadriven.TestData) string {
 	var out strings.Builder
-	for _, line := range strings.Split(strings.TrimSpace(d.Input), "\n") {
+	for line := range strings.SplitSeq(strings.TrimSpace(d.Input), "\n") {
 		tr, ok := s.findTransition(line)
 		if !ok {
 			var enabled []string

@@ -33,7 +33,7 @@ func (p *plan) objectFor(name string) *v1alpha1.EtcdBackup {
 	}
 	s := p.schedule.DeepCopy()
 	b := &v1alpha1.EtcdBackup{
-		ObjectMeta: metav1.ObjectMeta{Namespace: s.Namespace, Name: name, Labels: map[string]string{v1alpha1.LabelSchedule: s.Name}},
+		Namespace: s.Namespace, Name: name, Labels: map[string]string{v1alpha1.LabelSchedule: s.Name},
 		Spec: v1alpha1.EtcdBackupSpec{
 			ClusterName: s.Spec.ClusterName, External: s.Spec.External, StoreName: p.store.Name,
 			BackupTemplate: s.Spec.Template.BackupTemplate, WhenExpired: s.Spec.Template.WhenExpired,

@@ -84,8 +84,8 @@ func runBackup(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClust
 	}
 	description := fmt.Sprintf("of %s: destination EtcdBackupStore %s (%s)%s.", c.Name, store.Name, store.Spec.URL, templateOrigin)
 	b := &v1alpha1.EtcdBackup{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: options.name},
-		Spec:       template,
+		Namespace: c.Namespace, Name: options.name,
+		Spec: template,
 	}
 	b.Spec.WithoutQuorum = options.withoutQuorum
 	podsettings.AddMetadata(b, c.Spec.CommonMetadata)

@@ -93,7 +93,7 @@ func TestBackupWrongStore(t *testing.T) {
 
 // TestBackupExternal verifies that a backup of an external etcd takes its endpoints from the schedule, also with --store.
 func TestBackupExternal(t *testing.T) {
-	s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Name: "hourly"}}
+	s := &v1alpha1.EtcdBackupSchedule{Name: "hourly"}
 	s.Spec.External, s.Spec.StoreName = &v1alpha1.ExternalEtcd{SecretName: "kube"}, "usual"
 	for flag, want := range map[string]string{"": "usual", "other": "other"} {
 		sess, list := plugintest.NewSession(t, nil, s.DeepCopy(), plugintest.NewStore("usual"), plugintest.NewStore("other")), &v1alpha1.EtcdBackupList{}

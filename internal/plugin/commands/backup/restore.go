@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -235,7 +234,7 @@ func adviseOnHistory(backup backupformat.Name) string {
 func restoreIntoNewCluster(
 	ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, options restoreOptions, confirmation session.ConfirmOptions, w session.WaitOptions,
 ) error {
-	target := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: options.into}, Spec: *c.Spec.DeepCopy()}
+	target := &v1alpha1.EtcdCluster{Namespace: c.Namespace, Name: options.into, Spec: *c.Spec.DeepCopy()}
 	podsettings.AddMetadata(target, c.Spec.CommonMetadata)
 	target.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: options.source, Job: options.job, Copy: c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Copy}
 	target.Spec.Hibernated, target.Spec.Paused = false, false

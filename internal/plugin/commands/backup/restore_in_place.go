@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
@@ -29,8 +28,8 @@ func restoreInPlace(
 	}
 	// The EtcdRestore is created as a dry run, so that it is harmless if the response to Create is lost.
 	r := &v1alpha1.EtcdRestore{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Labels: session.CreatedByLabels},
-		Spec:       v1alpha1.EtcdRestoreSpec{ClusterName: c.Name, Source: v1alpha1.RestoreSourceSurvivor, LostMembers: options.lostMembers, DryRun: true},
+		Namespace: c.Namespace, Labels: session.CreatedByLabels,
+		Spec: v1alpha1.EtcdRestoreSpec{ClusterName: c.Name, Source: v1alpha1.RestoreSourceSurvivor, LostMembers: options.lostMembers, DryRun: true},
 	}
 	r.Spec.ReplacesClusterID = c.Status.ClusterID // It is not read again: the user confirms the loss of this timeline only.
 	podsettings.AddMetadata(r, c.Spec.CommonMetadata)

@@ -236,7 +236,7 @@ func TestRestoreInto(t *testing.T) {
 	partial := &v1alpha1.EtcdBackup{}
 	partial.Name = "partial"
 	c := newFormedCluster()
-	leftoverPVC := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-2-deleted-0", Labels: etcdcluster.MemberLabels("deleted")}}
+	leftoverPVC := &corev1.PersistentVolumeClaim{Name: "data-2-deleted-0", Labels: etcdcluster.MemberLabels("deleted")}
 	sess := plugintest.NewSession(t, nil, c, partial, leftoverPVC)
 	for name, want := range map[string]string{"nope": "no EtcdBackup nope", "partial": "not complete"} {
 		err := (&restoreOptions{request: storejob.Request{Backup: name}}).resolve(t.Context(), sess, c)

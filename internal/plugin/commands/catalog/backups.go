@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -88,7 +87,7 @@ func run(ctx context.Context, sess *session.Session, o options) error {
 		return err
 	}
 	defer inv.PrintOtherStores(sess, source, store.Name)
-	c := cmp.Or(inv.Cluster(source), &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: sess.Namespace, Name: source}})
+	c := cmp.Or(inv.Cluster(source), &v1alpha1.EtcdCluster{Namespace: sess.Namespace, Name: source})
 	l := listing{store: store, dirs: inv.Directories(o.cluster, store), timeline: c.Status.ClusterID, deletionTimes: listDeletionTimes(inv, store)}
 	if o.all {
 		l.dirs = []string{""}

@@ -178,9 +178,9 @@ func (f *fixture) resetKubernetes() {
 
 // addSourceCluster makes the etcd also that of the EtcdCluster staging/old.
 func (f *fixture) addSourceCluster(certificates realetcd.Certificates) {
-	source := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "staging", Name: "old"}}
+	source := &v1alpha1.EtcdCluster{Namespace: "staging", Name: "old"}
 	source.Spec.TLS.Plaintext, source.Spec.Auth = v1alpha1.PlaintextWithPassword, &v1alpha1.Auth{Mode: v1alpha1.AuthEnabled}
-	f.create(source, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "staging", Name: "old-client-tls"}, Data: certificates.Secrets[pki.ClientTLS]})
+	f.create(source, &corev1.Secret{Namespace: "staging", Name: "old-client-tls", Data: certificates.Secrets[pki.ClientTLS]})
 	source.Status.Timeline = &v1alpha1.Timeline{ID: "c", Replaced: []string{"b"}, Ancestors: []string{"b", "a"}}
 	f.must(f.api.Status().Update(f.Context(), source))
 }

@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"hash/crc32"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/oldnames"
 	"github.com/quorate/quorate/internal/plugin/commands/importer/moveplan"
@@ -30,7 +28,7 @@ func (m *move) loadManifest(context.Context) (err error) {
 	t := m.target
 	m.buildManifest = func(context.Context) (*v1alpha1.EtcdCluster, error) { return t.Manifest, nil }
 	if m.options.file == "" {
-		t.Manifest = &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: m.sess.Namespace, Name: m.options.into}}
+		t.Manifest = &v1alpha1.EtcdCluster{Namespace: m.sess.Namespace, Name: m.options.into}
 		return nil
 	}
 

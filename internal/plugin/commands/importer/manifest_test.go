@@ -7,7 +7,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -54,7 +53,7 @@ func TestExportedManifest(t *testing.T) {
 
 // TestCheckQuotas verifies that the quota check includes the Job that copies the data.
 func TestCheckQuotas(t *testing.T) {
-	target := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "prod"}, Spec: v1alpha1.EtcdClusterSpec{Replicas: 1}}
+	target := &v1alpha1.EtcdCluster{Namespace: "prod", Spec: v1alpha1.EtcdClusterSpec{Replicas: 1}}
 	target.Spec.PodTemplate.Resources.Limits = corev1.ResourceList{"cpu": resource.MustParse("500m")}
 	target.Spec.Bootstrap = &v1alpha1.Bootstrap{Job: &v1alpha1.JobTemplate{Resources: target.Spec.PodTemplate.Resources}}
 	target.Spec.Storage = v1alpha1.Storage{Size: resource.MustParse("8Gi"), StorageClassName: new("fast")}
@@ -66,7 +65,7 @@ func TestCheckQuotas(t *testing.T) {
 		"fast.storageclass.storage.k8s.io/persistentvolumeclaims": {"1", "1", "2"},
 	} {
 		checkWithLimit := func(hard string) error {
-			quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: "team"}}
+			quota := &corev1.ResourceQuota{Name: "team"}
 			quota.Spec.Hard = corev1.ResourceList{name: resource.MustParse(hard)}
 			quota.Status.Used = corev1.ResourceList{name: resource.MustParse(test.used)}
 			return checkQuotas(t.Context(), plugintest.NewSession(t, nil, quota), target)

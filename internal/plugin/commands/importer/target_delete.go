@@ -83,7 +83,7 @@ func (t *target) deleteVolumes(ctx context.Context) (progress string, done bool,
 		}
 	}
 	for _, name := range t.record.NewCAs {
-		ca := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: t.Session.Namespace, Name: name}}
+		ca := &corev1.Secret{Namespace: t.Session.Namespace, Name: name}
 		err = cmp.Or(err, client.IgnoreNotFound(t.Session.Delete(ctx, ca)))
 	}
 	if admission.IsDenial(err) { // The policies that guard PVCs and CAs read from a cache, which may still have the EtcdCluster.

@@ -22,7 +22,7 @@ func (t *target) secretName() string { return t.Manifest.Name + "-import" }
 
 // getSecret returns the move's Secret. Its resourceVersion is empty if it does not exist.
 func (t *target) getSecret(ctx context.Context) (*corev1.Secret, error) {
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: t.Session.Namespace, Name: t.secretName(), Labels: maps.Clone(session.CreatedByLabels)}}
+	secret := &corev1.Secret{Namespace: t.Session.Namespace, Name: t.secretName(), Labels: maps.Clone(session.CreatedByLabels)}
 	if t.Manifest.Name == "" {
 		return secret, nil
 	}

@@ -117,7 +117,7 @@ func TestFenceIsNoCorruption(t *testing.T) {
 
 func TestOutdatedAgentsAreShown(t *testing.T) {
 	for _, problem := range []string{"AgentOutdated", "MemberImagePending", "MemberImageUnusable"} {
-		c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: "demo"}}
+		c := &v1alpha1.EtcdCluster{Name: "demo"}
 		c.Status.ObservedGeneration = 1
 		c.Status.Conditions = []metav1.Condition{
 			{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: "Steady"},
@@ -168,7 +168,7 @@ func TestPendingRestoreIsShown(t *testing.T) {
 		c := plugintest.NewCluster("")
 		c.Status.ObservedGeneration, c.Status.ClusterID = 1, "c1"
 		c.Status.Conditions = []metav1.Condition{plugintest.NewCondition("Ready", "True", "Steady", "")}
-		r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: spec}
+		r := &v1alpha1.EtcdRestore{Name: name, Spec: spec}
 		r.Spec.ClusterName, r.Spec.Source = c.Name, v1alpha1.RestoreSourceBackup
 		r.Status.Conditions = []metav1.Condition{plugintest.NewCondition("Complete", "False", "VerifyingBackup", "Verifying the backup.")}
 		sess, s := plugintest.NewSession(t, nil, c, r), summarize(c)

@@ -35,7 +35,7 @@ func newBackedUpCluster(now time.Time, archive v1alpha1.ArchiveCoverage, problem
 		Archive: archive, ArchiveInterval: &v1alpha1.Duration{Duration: 5 * time.Second}, LastSuccessfulDrillTime: new(metav1.NewTime(now.Add(-72 * time.Hour))),
 	}
 
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "demo-0", Labels: etcdcluster.MemberLabels(c.Name)}}
+	pod := &corev1.Pod{Name: "demo-0", Labels: etcdcluster.MemberLabels(c.Name)}
 	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
 	return c, pod
 }
@@ -129,7 +129,7 @@ func TestExitCodeOfUnhealthyBackups(t *testing.T) {
 func TestNoFormOfStatusTrustsAbsentOperator(t *testing.T) {
 	c, pod := newBackedUpCluster(time.Now(), v1alpha1.ArchiveCurrent, "")
 	c.Status.Operator = "prod/operator"
-	sess := plugintest.NewSession(t, nil, c, pod, &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Name: "operator"}})
+	sess := plugintest.NewSession(t, nil, c, pod, &appsv1.Deployment{Name: "operator"})
 	forms := []func() error{
 		func() error { return showCluster(t.Context(), sess, []string{c.Name}, output.Text, false) },
 		func() error { return showClusters(t.Context(), sess, listOptions{}, output.Text) },

@@ -108,7 +108,7 @@ func TestStatusExplainsLargeDatabase(t *testing.T) {
 
 func TestStatusShowsBackupProgress(t *testing.T) {
 	newBackup := func(name, cluster string, progress *v1alpha1.Progress) *v1alpha1.EtcdBackup {
-		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Name: name}}
+		b := &v1alpha1.EtcdBackup{Name: name}
 		b.Spec.ClusterName, b.Status.Progress = cluster, progress
 		return b
 	}
@@ -126,7 +126,7 @@ func TestFormatQueryError(t *testing.T) {
 	c := plugintest.NewCluster("")
 	ca, err := pki.NewCA(pki.Plan{Cluster: c.Name}, pki.ClientCA, time.Now())
 	plugintest.Must(t, err)
-	sess := plugintest.NewSession(t, nil, c, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-client-tls"}, Data: ca})
+	sess := plugintest.NewSession(t, nil, c, &corev1.Secret{Name: "demo-client-tls", Data: ca})
 	_, err = etcdconn.ResolveTarget(t.Context(), sess, c, etcdconn.Login{})
 	if got := formatQueryError(err); got != "no member of demo is running." {
 		t.Errorf("got %q", got)
@@ -226,7 +226,7 @@ func TestStatusWithoutOperator(t *testing.T) {
 		for i := range 3 {
 			name := fmt.Sprint("demo-", i)
 			c.Status.Members = append(c.Status.Members, v1alpha1.MemberStatus{Name: name, Role: v1alpha1.RoleVoter, Ready: true})
-			pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name, Labels: etcdcluster.MemberLabels(c.Name)}}
+			pod := &corev1.Pod{Namespace: c.Namespace, Name: name, Labels: etcdcluster.MemberLabels(c.Name)}
 			if i < readyPods {
 				pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
 			}

@@ -75,7 +75,7 @@ func createSecret(ctx context.Context, sess *session.Session, name string) error
 	if err := errors.Join(keys.addAgeKey(), keys.addSigningKey()); err != nil {
 		return err
 	}
-	switch err := sess.Create(ctx, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: sess.Namespace, Name: name}, Data: keys}); {
+	switch err := sess.Create(ctx, &corev1.Secret{Namespace: sess.Namespace, Name: name, Data: keys}); {
 	case apierrors.IsAlreadyExists(err):
 		return fmt.Errorf("the Secret %s already exists, and is unchanged. To add new keys to it: kubectl quorate backup-keys %[1]s --rotate", name)
 	case err != nil:
@@ -120,7 +120,7 @@ func exportSecret(ctx context.Context, sess *session.Session, name, file string)
 		return err
 	}
 	manifest := corev1.Secret{
-		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}, ObjectMeta: metav1.ObjectMeta{Name: name, Labels: secret.Labels}, Data: secret.Data,
+		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}, Name: name, Labels: secret.Labels, Data: secret.Data,
 	}
 	if file == "" {
 		return output.YAML.Print(sess.Out, manifest)

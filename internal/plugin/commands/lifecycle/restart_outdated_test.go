@@ -109,7 +109,7 @@ func TestRestartOutdatedRightAfterUpgrade(t *testing.T) {
 		"same digest": {"m@sha256:2", "--member-image=m:v2-{version} --member-digest=3.7.0=sha256:2 --member-digest=3.6.0=sha256:3", true, 0, "[]", "No cluster"},
 		"variable":    {"m:v2-3.7.0", "--member-image=$(IMAGE)", true, 0, "[]", "No cluster"},
 	} {
-		c, operator := withAgents(plugintest.NewCluster(""), "AgentsCurrent"), &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Name: "operator"}}
+		c, operator := withAgents(plugintest.NewCluster(""), "AgentsCurrent"), &appsv1.Deployment{Name: "operator"}
 		c.Name, c.Status.Operator, c.Status.Record.MemberImage = "pending", "prod/operator", &v1alpha1.MemberImageRecord{Name: tc.image, Version: "3.7.0"}
 		operator.Spec.Template.Spec.Containers = []corev1.Container{{Args: strings.Fields(tc.flags)}}
 		sess, requested := newFleetSession(t, c, operator)

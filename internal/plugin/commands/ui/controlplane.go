@@ -19,7 +19,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
@@ -111,7 +110,7 @@ func (o uiOptions) certificateDir(node corev1.Node) string {
 // deletePodAndWait force-deletes the pod and waits until it no longer exists.
 func deletePodAndWait(ctx context.Context, sess *session.Session, pod *corev1.Pod) error {
 	return wait.PollUntilContextCancel(ctx, session.PollInterval, true, func(ctx context.Context) (bool, error) {
-		err := sess.Delete(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name}}, client.GracePeriodSeconds(0))
+		err := sess.Delete(ctx, &corev1.Pod{Namespace: pod.Namespace, Name: pod.Name}, client.GracePeriodSeconds(0))
 		return apierrors.IsNotFound(err), client.IgnoreNotFound(err)
 	})
 }

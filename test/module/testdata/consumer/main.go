@@ -4,12 +4,10 @@ package main
 import (
 	"fmt"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
 func main() {
-	cluster := v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: "demo"}, Spec: v1alpha1.EtcdClusterSpec{Version: "3.7.3"}}
+	cluster := v1alpha1.EtcdCluster{Name: "demo", Spec: v1alpha1.EtcdClusterSpec{Version: "3.7.3"}}
 	fmt.Println(cluster.Name, cluster.Spec.Version, v1alpha1.GroupVersion)
 }

@@ -11,7 +11,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -43,9 +42,9 @@ func newPodNames(ctx context.Context, api client.Client, target *v1alpha1.EtcdCl
 	address := service.Spec.ClusterIP
 
 	slice := &discoveryv1.EndpointSlice{
-		ObjectMeta: metav1.ObjectMeta{Namespace: target.Namespace, Name: oldnames.SliceName(s.Name), Labels: map[string]string{
+		Namespace: target.Namespace, Name: oldnames.SliceName(s.Name), Labels: map[string]string{
 			discoveryv1.LabelServiceName: s.Name, discoveryv1.LabelManagedBy: v1alpha1.CreatedByPlugin,
-		}},
+		},
 		AddressType: discoveryv1.AddressTypeIPv4,
 		Ports:       []discoveryv1.EndpointPort{{Name: &s.Port.Name, Port: new(int32(names.PortClient))}},
 	}
@@ -55,9 +54,9 @@ func newPodNames(ctx context.Context, api client.Client, target *v1alpha1.EtcdCl
 
 	// Without the label, Kubernetes would copy the Endpoints to a second slice.
 	endpoints := &corev1.Endpoints{
-		ObjectMeta: metav1.ObjectMeta{Namespace: target.Namespace, Name: s.Name, Labels: map[string]string{
+		Namespace: target.Namespace, Name: s.Name, Labels: map[string]string{
 			discoveryv1.LabelSkipMirror: "true", v1alpha1.LabelCreatedBy: v1alpha1.CreatedByPlugin,
-		}},
+		},
 		Subsets: []corev1.EndpointSubset{{Ports: []corev1.EndpointPort{{Name: s.Port.Name, Port: names.PortClient, Protocol: corev1.ProtocolTCP}}}},
 	}
 

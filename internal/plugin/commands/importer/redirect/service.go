@@ -8,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -68,7 +67,7 @@ func Describe(ctx context.Context, api client.Client, target *v1alpha1.EtcdClust
 		if live.Spec.ClusterIP == corev1.ClusterIPNone || s.Redirect == BySlice {
 			spec.ClusterIP = corev1.ClusterIPNone
 		}
-		described = append(described, corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: s.Name, Annotations: live.Annotations}, Spec: spec})
+		described = append(described, corev1.Service{Name: s.Name, Annotations: live.Annotations, Spec: spec})
 	}
 	return described, nil
 }

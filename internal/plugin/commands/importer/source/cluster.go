@@ -9,7 +9,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
@@ -47,7 +46,7 @@ func LoadCluster(ctx context.Context, destination *Destination, path string, end
 	}
 
 	c := &Cluster{endpoints: endpoints}
-	c.destination, c.object = destination, &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+	c.destination, c.object = destination, &v1alpha1.EtcdCluster{Namespace: namespace, Name: name}
 	c.listPods = func(ctx context.Context) ([]corev1.Pod, error) { return sess.ListMemberPods(ctx, c.object) }
 	c.isStopped = func(cluster *v1alpha1.EtcdCluster) bool { return cluster.Spec.Hibernated }
 	c.etcd = Etcd{Name: namespace + "/" + name, connect: c.connect, credentialAdvice: "Specify the Secret of an EtcdUser that has admin: true with --tls-secret"}

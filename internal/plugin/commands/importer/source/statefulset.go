@@ -32,7 +32,7 @@ type StatefulSet struct {
 func LoadStatefulSet(ctx context.Context, destination *Destination, name string, options Options) (*StatefulSet, error) {
 	s, sess := &StatefulSet{credentials: options.Credentials}, destination.Session
 	s.destination, s.listPods = destination, s.listOwnPods
-	s.object = &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: sess.Namespace, Name: name}}
+	s.object = &appsv1.StatefulSet{Namespace: sess.Namespace, Name: name}
 	s.isStopped = func(set *appsv1.StatefulSet) bool { return replicasOf(set) == 0 }
 	s.etcd = Etcd{Name: name, connect: s.connect, credentialAdvice: "Specify its password with --etcd-password-secret NAME/KEY, and its name with --etcd-user"}
 

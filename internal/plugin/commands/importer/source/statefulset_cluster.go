@@ -7,7 +7,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -48,7 +47,7 @@ func (s *StatefulSet) BuildCluster(ctx context.Context, o ClusterOptions) (*v1al
 	}
 
 	c := &v1alpha1.EtcdCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: s.object.Namespace, Name: o.Name},
+		Namespace: s.object.Namespace, Name: o.Name,
 		Spec: v1alpha1.EtcdClusterSpec{
 			Replicas: min(9, replicasOf(s.object)|1), // Round up to an odd size: an even size adds no fault tolerance.
 			Version:  lines[0], Storage: storage, PodTemplate: podSettings(s.object.Spec.Template.Spec, s.pod.Spec), CommonMetadata: o.Metadata,

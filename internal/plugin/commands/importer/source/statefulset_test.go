@@ -7,7 +7,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
@@ -51,10 +50,10 @@ func TestBuildCluster(t *testing.T) {
 
 // newConnectedStatefulSet returns a source with etcd 3.7, whose pod has a volume of this size.
 func newConnectedStatefulSet(t *testing.T, volume string) *StatefulSet {
-	pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "data"}}
+	pvc := &corev1.PersistentVolumeClaim{Namespace: "prod", Name: "data"}
 	pvc.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse(volume)}
 
-	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "old"}}
+	set := &appsv1.StatefulSet{Namespace: "prod", Name: "old"}
 	set.Spec.Template.Spec = corev1.PodSpec{
 		Containers: []corev1.Container{{}},
 		Volumes:    []corev1.Volume{{VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "data"}}}},
