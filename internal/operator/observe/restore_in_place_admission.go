@@ -17,7 +17,7 @@ import (
 
 // observeRestoreAdmission checks the requests that a restore sends after it has stopped the members: it annotates the
 // old PVCs, creates additional PVCs, and runs a Job next to the new pods. Rejections are stored in
-// res.Observation.RestoreRequest.
+// res.Observation.RestoreRequest, and a lack of room that only makes the restore slower in res.RestoreFrom.
 func (o *Observer) observeRestoreAdmission(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result, forecast *admission.Forecast) error {
 	r := res.Observation.RestoreRequest
 	verified, kept := r.Verification.State == state.JobSucceeded, r.Verification.FileKept
@@ -32,6 +32,10 @@ func (o *Observer) observeRestoreAdmission(ctx context.Context, c *v1alpha1.Etcd
 		if pvc := res.PVCs[m.Name]; pvc != nil {
 			r.PVCRejection = cmp.Or(r.PVCRejection, forecast.CheckPVCLimitRanges(*pvc.Spec.Resources.Requests.Storage()))
 		}
+	}
+	if from := res.RestoreFrom; from != nil && !verified {
+		job := resource.VerificationJob(res.Restore, *from, resource.JobInputs{Defaults: resource.JobDefaults(c)})
+		from.NoRoomForSender = forecast.CheckRestorePodQuotas(res.Desired.Replicas, &job.Spec.Template.Spec) != ""
 	}
 	// Until the backup is verified, the verification pod counts against the quota too. One that keeps its file stays, instead of a new one.
 	if kept {

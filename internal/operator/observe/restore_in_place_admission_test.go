@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/plan/state"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // TestRestoreQuotaShortage verifies the quota checks for a restore. Three members with 2Gi each need three more PVCs
@@ -62,6 +63,33 @@ func TestRestoreQuotaShortage(t *testing.T) {
 		newQuota("standard.storageclass.storage.k8s.io/requests.storage", "11Gi", "6Gi")), defaultClassCluster)
 	if !strings.Contains(got, "allows standard.storageclass.storage.k8s.io/requests.storage=11Gi") {
 		t.Errorf("too little of the default class: %q", got)
+	}
+}
+
+// TestVerificationFitsQuota verifies that a quota with room for one container beside the members does not stop a restore.
+func TestVerificationFitsQuota(t *testing.T) {
+	c := newCluster(func(*v1alpha1.EtcdCluster) {})
+	for hard, wantContainers := range map[string]int{"100m": 1, "200m": 2} {
+		quota := &corev1.ResourceQuota{Namespace: c.Namespace, Name: "cpu"}
+		quota.Status.Hard = corev1.ResourceList{corev1.ResourceRequestsCPU: quantity.MustParse(hard)}
+		res := &Result{
+			Desired:        buildDesired(c, now),
+			DesiredObjects: []client.Object{&appsv1.StatefulSet{Namespace: c.Namespace, Name: c.Name}},
+			Restore:        &v1alpha1.EtcdRestore{},
+			RestoreFrom:    &resource.RestoreFrom{Store: v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket"}},
+		}
+		res.Observation.RestoreRequest = &state.RestoreRequest{}
+		o := newTestObserver(nil, quota)
+		o.DryRun = fake.NewClientBuilder().Build()
+
+		if err := o.observeAdmission(t.Context(), c, res); err != nil {
+			t.Fatal(err)
+		}
+
+		job := resource.VerificationJob(res.Restore, *res.RestoreFrom, resource.JobInputs{})
+		if got := len(job.Spec.Template.Spec.Containers); got != wantContainers {
+			t.Errorf("with %s of CPU, the Job has %d containers, want %d", hard, got, wantContainers)
+		}
 	}
 }
 

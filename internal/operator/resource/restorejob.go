@@ -88,6 +88,8 @@ type RestoreFrom struct {
 	Reached *v1alpha1.RestorePoint
 	// KeptBy names the running pod that has the verified result of the merge, and waits for a SendOrder. It is empty if there is none.
 	KeptBy string
+	// NoRoomForSender is true if a ResourceQuota lacks room for the verification pod's second container, which would send the file.
+	NoRoomForSender bool
 	// VerifiedSegments comes from the send Job of a drill.
 	VerifiedSegments int64
 	// OriginUnchecked is true if any writer of the store could have forged the backup: no EtcdBackup has recorded its
@@ -125,7 +127,7 @@ func VerificationJob(r *v1alpha1.EtcdRestore, from RestoreFrom, in JobInputs) *b
 	read := backupformat.Read{}
 	if from.Point != nil {
 		read.KeepFor = RestoreDeadline / 2
-	} else if from.File == "" {
+	} else if from.File == "" && !from.NoRoomForSender {
 		read.KeepFor = VerificationMaxAge
 	}
 	return in.newReadJob(r, VerificationJobName(r.Name), from, read)
