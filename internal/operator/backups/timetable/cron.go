@@ -39,7 +39,7 @@ func (c *Cron) String() string { return c.expression + " " + c.zone.String() }
 // entire days when the clock moves forward by half an hour.
 func (c *Cron) Next(after time.Time) time.Time {
 	for cursor := after; ; {
-		start, end := c.zoneBounds(cursor)
+		start, end := cursor.In(c.zone).ZoneBounds()
 		offset := c.utcOffset(cursor)
 		slot := c.nextAtFixedOffset(offset, after)
 		if !start.IsZero() && !c.matchesEveryHour() {
@@ -58,18 +58,6 @@ func (c *Cron) Next(after time.Time) time.Time {
 		}
 		cursor, after = end, end.Add(-1)
 	}
-}
-
-// zoneBounds returns a period around t in which the UTC offset is constant. A zero start or end means unbounded.
-//
-// On the last day of a leap year, time.Time.ZoneBounds can return the start of that day as the end (see
-// TestLastDayOfLeapYear). Without the correction, Next would loop forever.
-func (c *Cron) zoneBounds(t time.Time) (start, end time.Time) {
-	start, end = t.In(c.zone).ZoneBounds()
-	if !end.IsZero() && !end.After(t) {
-		end = time.Date(t.UTC().Year()+1, time.January, 1, 0, 0, 0, 0, time.UTC)
-	}
-	return start, end
 }
 
 func (c *Cron) utcOffset(t time.Time) time.Duration {

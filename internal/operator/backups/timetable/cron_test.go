@@ -145,8 +145,7 @@ func TestSlotsOfAnyExpression(t *testing.T) {
 }
 
 // TestLastDayOfLeapYear verifies that Next gets past the last day of a leap year that is beyond the transitions in the
-// time zone file. It also fails once Go reports the correct bounds for that day: the workaround in zoneBounds can then
-// be removed.
+// time zone file.
 func TestLastDayOfLeapYear(t *testing.T) {
 	t.Parallel()
 	c := mustParse(t, "30 2 * 2 *", "Europe/Berlin")
@@ -165,10 +164,6 @@ func TestLastDayOfLeapYear(t *testing.T) {
 		case <-time.After(time.Minute):
 			t.Fatalf("after %v: Next does not return", at)
 		}
-	}
-	day := time.Date(2040, time.December, 31, 12, 0, 0, 0, time.UTC)
-	if _, end := day.In(c.zone).ZoneBounds(); end.After(day) {
-		t.Errorf("ZoneBounds of %v now ends at %v: remove the workaround in zoneBounds", day, end)
 	}
 }
 
