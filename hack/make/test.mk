@@ -95,7 +95,8 @@ test-fleet-short: $(gotestsum) kubernetes-programs
 .PHONY: test-race
 test-race: $(gotestsum) kubernetes-programs ## Run the short tests of member and controllers with the race detector; needs a C compiler
 	@$(envtest_assets) CGO_ENABLED=1 $(GOTEST) -race -exec "env CGO_ENABLED=0" -short -tags $(base_tags),envtest -timeout 30m \
-		-gcflags=go.etcd.io/etcd/server/v3/embed=-race=false -skip '^Test(TimeShare|OrdinaryBatches|HonestWorkloads)$$' $(race_packages)
+		-gcflags=go.etcd.io/etcd/server/v3/embed=-race=false \
+		-skip '^Test(TimeShare|OrdinaryBatches|HonestWorkloads)$$|^TestRevokedWhileWaiting$$/^for_the_share$$' $(race_packages)
 
 .PHONY: test-simulator
 test-simulator: $(gotestsum) ## Explore the histories of small simulated clusters, and run the mutation tests

@@ -275,7 +275,7 @@ func writeMetadataOnlyWAL(t *testing.T, l volume.Layout, a memberapi.Authorizati
 func TestVolumeHoldsOnlyItsOwnFiles(t *testing.T) {
 	t.Parallel()
 	p := newStoppedMemberWithKeys(t)
-	known := map[string]bool{"volume.json": true, "data": true, "crash.log": true, "agent.lock": true, "comparisons.json": true}
+	known := map[string]bool{"volume.json": true, "data": true, "crash.log": true, "agent.lock": true, "comparisons.json": true, "served": true}
 	entries, err := fs.ReadDir(os.DirFS(p.config.Dir), ".")
 	must(t, err)
 	for _, e := range entries {

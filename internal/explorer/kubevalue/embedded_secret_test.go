@@ -18,7 +18,7 @@ const (
 
 func gzipped(text string) string {
 	var out bytes.Buffer
-	writer := gzip.NewWriter(&out)
+	writer, _ := gzip.NewWriterLevel(&out, gzip.BestCompression) // as Helm does; the default leaves a short text uncompressed
 	_, _ = writer.Write([]byte(text))
 	_ = writer.Close()
 	return out.String()

@@ -88,8 +88,7 @@ func RemoveMember(c *state.Cluster) *decision.Decision {
 
 // removalCandidates groups the voters that should leave by cause, each group in the order of removal.
 func removalCandidates(c *state.Cluster) (toReplace, excess, toMigrate []state.ListedMember) {
-	voters := c.Voters()
-	for _, voter := range slices.Backward(voters) {
+	for _, voter := range slices.Backward(c.Voters()) {
 		switch {
 		case RemovalCause(c, voter) == "":
 		case c.MayHaveUniqueKeys(voter.Entry.ID) && c.MemberToReplace != voter.Entry.ID: // Its keys may be the correct ones.
