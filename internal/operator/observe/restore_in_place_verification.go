@@ -89,8 +89,13 @@ func (o *Observer) observeVerificationJob(ctx context.Context, r *v1alpha1.EtcdR
 	}
 	pods, err := o.ListJobPods(ctx, job.live)
 	for _, pod := range pods {
-		if result := pod.decodeSuccess(); result != nil && result.Fetch.Kept && pod.OwnPhase == corev1.PodRunning && pod.DeletionTimestamp == nil {
-			job.State, job.Result, job.Failure, job.Advice, job.keeper = state.JobSucceeded, result, backupplan.Failure{}, nil, pod.Pod
+		isKeeping := pod.OwnPhase == corev1.PodRunning && pod.DeletionTimestamp == nil
+		hasJustEnded := pod.OwnPhase == corev1.PodSucceeded && len(pods) == 1 // The cache has changed since ObserveJob read it.
+		if result := pod.decodeSuccess(); result != nil && result.Fetch.Kept && (isKeeping || hasJustEnded) {
+			job.State, job.Result, job.Failure, job.Advice = state.JobSucceeded, result, backupplan.Failure{}, nil
+			if isKeeping {
+				job.keeper = pod.Pod
+			}
 		}
 	}
 	return job, err
