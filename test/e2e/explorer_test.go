@@ -190,6 +190,7 @@ func (b *browser) assertDeploymentWatched(ns *namespace) {
 	if got := parseJSON[explorer.Value](b, b.mustGet(controlPlaneTarget, "value", "key", prefixes[0]+"hello")); !strings.Contains(got.Text, "replicas: 2") {
 		b.t.Errorf("the Deployment is shown as %+v", got)
 	}
+	b.tab.WaitForText("readyReplicas: 2") // Until then, a new change can move the link away between the press and the release of the button.
 	b.tab.Click("hello")
 	b.tab.WaitForText("kind: Deployment", "replicas: 2")
 	b.tab.Navigate(controlPlaneTarget + "?folder=" + prefixes[0])
