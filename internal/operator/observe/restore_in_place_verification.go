@@ -88,17 +88,22 @@ func (o *Observer) observeVerificationJob(ctx context.Context, r *v1alpha1.EtcdR
 		return job, err
 	}
 	pods, err := o.ListJobPods(ctx, job.live)
+	job.observeKeptFile(pods)
+	return job, err
+}
+
+// observeKeptFile counts the Job as succeeded if one of its pods has kept a verified file.
+func (j *verificationJob) observeKeptFile(pods []JobPod) {
 	for _, pod := range pods {
 		isKeeping := pod.OwnPhase == corev1.PodRunning && pod.DeletionTimestamp == nil
 		hasJustEnded := pod.OwnPhase == corev1.PodSucceeded && len(pods) == 1 // The cache has changed since ObserveJob read it.
 		if result := pod.decodeSuccess(); result != nil && result.Fetch.Kept && (isKeeping || hasJustEnded) {
-			job.State, job.Result, job.Failure, job.Advice = state.JobSucceeded, result, backupplan.Failure{}, nil
+			j.State, j.Result, j.Failure, j.Advice = state.JobSucceeded, result, backupplan.Failure{}, nil
 			if isKeeping {
-				job.keeper = pod.Pod
+				j.keeper = pod.Pod
 			}
 		}
 	}
-	return job, err
 }
 
 // standInForSendJob reports a Job that has kept the recorded snapshot as the send Job, unless there is one. If its pod has ended
