@@ -198,7 +198,7 @@ func requeueAfter(d decision.Decision, observed *observe.Result, now time.Time) 
 			delay = memberPollInterval(observed, now)
 		}
 	}
-	if slices.ContainsFunc(observed.Observation.Members, state.Member.AwaitsCheck) {
+	if slices.ContainsFunc(observed.Observation.Members, state.Member.AwaitsOperator) {
 		delay = min(delay, memberPollInterval(observed, now)) // Clients wait for the check, also in a paused cluster.
 	}
 	if observed.Restore != nil {

@@ -109,7 +109,7 @@ const (
 	// On copies of another cluster's volumes, as in a namespace that was restored under another name, the members do not start:
 	// they would join that cluster.
 	VolumesCopied Reason = "VolumesCopied"
-	// CheckingColdStart: all members have started again. They serve no client until Quorate has checked that their data is the newest.
+	// CheckingColdStart: members have started again without a quorum. They neither vote nor serve until Quorate has checked their volumes.
 	CheckingColdStart Reason = "CheckingColdStart"
 	// Superseded: a later timeline has taken the place of the one on the volumes, after a failover, a move or a restore.
 	// The cluster serves no client, unless it was already serving when Quorate found that.

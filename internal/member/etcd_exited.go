@@ -72,7 +72,7 @@ func (m *Member) resumeBatchingWhenJoined(s *server.Server) {
 		}
 		m.Log.Info("etcd has applied its log without a crash, and starts again with its usual settings")
 		m.CloseEtcd(s)
-		return m.startEtcd(s.IsUnchecked())
+		return m.startEtcd(startOptions{isGated: s.IsUnchecked()})
 	}
 	select {
 	case m.tasks <- restart:
@@ -99,7 +99,7 @@ func (m *Member) restartEtcd(s *server.Server) error {
 	}
 	m.Log.Info("etcd has the cluster's data and starts again")
 	m.CloseEtcd(s)
-	return m.startEtcd(s.IsUnchecked())
+	return m.startEtcd(startOptions{isGated: s.IsUnchecked()})
 }
 
 // handleEtcdExit records that the cluster removed the member, or treats the exit as a crash and returns its cause,

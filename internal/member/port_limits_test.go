@@ -54,14 +54,14 @@ func TestScrapesAreBounded(t *testing.T) {
 	cancel() // rejected requests then return without delay
 	startTime, answered := time.Now(), 0
 	// On a slow machine every scrape is within the rate, so the loop also limits the successful ones.
-	for sent := 0; sent < 500 && answered < 5*scrapesPerSecond; sent++ {
+	for sent := 0; sent < 500 && answered < 5*costlyRequestsPerSecond; sent++ {
 		response := httptest.NewRecorder()
 		probes.ServeHTTP(response, httptest.NewRequestWithContext(canceledCtx, http.MethodGet, "/metrics", nil))
 		if response.Code == http.StatusOK {
 			answered++
 		}
 	}
-	if elapsed := time.Since(startTime); answered < scrapesPerSecond || float64(answered) > scrapesPerSecond*(1+elapsed.Seconds()) {
+	if elapsed := time.Since(startTime); answered < costlyRequestsPerSecond || float64(answered) > costlyRequestsPerSecond*(1+elapsed.Seconds()) {
 		t.Errorf("%d scrapes were answered in %s", answered, elapsed)
 	}
 }

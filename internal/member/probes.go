@@ -23,8 +23,8 @@ const (
 	readyPollInterval = 25 * time.Millisecond
 )
 
-// scrapesPerSecond is higher than the combined rate of several collectors.
-const scrapesPerSecond = 10
+// costlyRequestsPerSecond is higher than the combined rate of several collectors, or of two peers that start.
+const costlyRequestsPerSecond = 10
 
 // probeHandler serves the kubelet, Prometheus and the other members. control/readiness.go decides whether a member is ready.
 func (m *Member) probeHandler() http.Handler {
@@ -48,6 +48,7 @@ func (m *Member) probeHandler() http.Handler {
 		}
 		writeProbeResponse(w, status, text)
 	})
+	mux.Handle("GET "+server.CurrentPath, limitRate("a linearizable read", http.HandlerFunc(m.serveCurrent)))
 	mux.HandleFunc("POST "+server.HoldPath, func(w http.ResponseWriter, r *http.Request) {
 		if s := m.View().Server; s != nil {
 			s.ServeHold(w, r)
@@ -63,8 +64,17 @@ func (m *Member) probeHandler() http.Handler {
 	})
 	metrics := http.NewServeMux()
 	etcdhttp.HandleMetrics(metrics) // the process's registry, with the metrics of etcd, Go and the agent
-	mux.Handle("/metrics", limitScrapes(metrics))
+	mux.Handle("/metrics", limitRate("metrics", metrics))
 	return mux
+}
+
+// serveCurrent tells a starting peer whether this member has every acknowledged write.
+func (m *Member) serveCurrent(w http.ResponseWriter, r *http.Request) {
+	if s := m.View().Server; s == nil || !s.IsCurrent(r.Context()) {
+		writeProbeResponse(w, http.StatusServiceUnavailable, "no linearizable read succeeds")
+		return
+	}
+	writeProbeResponse(w, http.StatusOK, "ok")
 }
 
 // readinessHandler reports whether the member should get clients. With ?wait, a member that was never ready delays its
@@ -93,20 +103,20 @@ func readinessHandler(notReadyMessage func() string, notReadyStatus func() int) 
 	})
 }
 
-// limitScrapes rate-limits requests for metrics. Each takes milliseconds of CPU time and needs no authentication, so
-// an untrusted client could otherwise make the member fail its probes.
-func limitScrapes(metrics http.Handler) http.Handler {
-	scrapes := rate.NewLimiter(scrapesPerSecond, scrapesPerSecond)
+// limitRate protects a handler that costs CPU time or messages to the peers, and needs no authentication. An untrusted client
+// could otherwise make the member fail its probes.
+func limitRate(subject string, next http.Handler) http.Handler {
+	limiter := rate.NewLimiter(costlyRequestsPerSecond, costlyRequestsPerSecond)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !scrapes.Allow() {
+		if !limiter.Allow() {
 			select { // the delay slows down a client that retries immediately
 			case <-time.After(time.Second):
 			case <-r.Context().Done():
 			}
-			writeProbeResponse(w, http.StatusTooManyRequests, "too many requests for metrics")
+			writeProbeResponse(w, http.StatusTooManyRequests, "too many requests for "+subject)
 			return
 		}
-		metrics.ServeHTTP(w, r)
+		next.ServeHTTP(w, r)
 	})
 }
 

@@ -67,6 +67,10 @@ func (m *Member) Boot() error {
 	if err == nil {
 		m.logLevel.SetLevel(level)
 	}
+	if decision.Action == boot.StartWhenAllowed {
+		m.deferStart(decision, disk.Database.Members)
+		return nil
+	}
 	return m.ApplyDecision(decision)
 }
 
@@ -80,7 +84,7 @@ var stateByAction = map[boot.Action]memberapi.State{
 func (m *Member) ApplyDecision(decision boot.Decision) error {
 	if decision.Action == boot.StartExisting {
 		record := m.View().Record
-		return m.startEtcd(record.HadData && record.Authorization.Formed)
+		return m.startEtcd(startOptions{isGated: record.HadData && record.Authorization.Formed})
 	}
 	m.SetState(stateByAction[decision.Action], decision.Reason, decision.Message, decision.Advice)
 	switch {
@@ -108,9 +112,16 @@ func (m *Member) retryBoot() error {
 	return m.Boot()
 }
 
+// startOptions describes what has preceded a start of etcd.
+type startOptions struct {
+	// isGated is false if the data is new, or was checked since this process started.
+	isGated bool
+	// waited is for how long the start was pending.
+	waited time.Duration
+}
+
 // startEtcd runs etcd on the existing data. An error exits the process, and the next process counts it as a crash.
-// isGated is false if the data is new, or was checked since this process started.
-func (m *Member) startEtcd(isGated bool) error {
+func (m *Member) startEtcd(options startOptions) error {
 	m.SetState(memberapi.StateStarting, "", "etcd is starting and has not joined its cluster yet.", "")
 	if record := m.View().Record; !record.HadData { // must be durable before etcd can vote or acknowledge entries
 		record.HadData = true
@@ -129,7 +140,7 @@ func (m *Member) startEtcd(isGated bool) error {
 	// The last attempt at a log that crashes etcd saves all earlier entries, so that a restore of the database loses none.
 	config.CommitEachEntry = m.Crashes.ApplyCrashes() >= volume.MaxCrashes-1
 	config.Gate, config.Fence = authorization.Gate, authorization.Timeline.Fence()
-	config.ColdStart.IsGated = isGated
+	config.ColdStart.IsGated, config.ColdStart.Waited = options.isGated, options.waited
 	config.ColdStart.Provenance = func() memberapi.Provenance { return m.View().Provenance }
 	collectNormally := collectRarely()
 	s, err := server.Start(config, m.EtcdLog)
@@ -180,7 +191,7 @@ func (m *Member) becomeSurvivor() error {
 	m.ResetCrashes()
 	m.Log.Info("the member is a cluster of its own", zap.String("grant", record.Survived),
 		zap.Any("timeline", authorization.Timeline), zap.Duration("took", time.Since(startTime)))
-	return m.startEtcd(false)
+	return m.startEtcd(startOptions{})
 }
 
 // removeOldDataWhenServing deletes the data from which a survivor was forked, once etcd serves the new data.

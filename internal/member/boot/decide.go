@@ -42,6 +42,8 @@ const (
 	BecomeSurvivor
 	// StayHeld does not start etcd, because the data may not be the newest.
 	StayHeld
+	// StartWhenAllowed starts etcd once it is known that a copy of the volume could not decide an election.
+	StartWhenAllowed
 )
 
 // Decisions that the handlers of control requests use too.
@@ -182,9 +184,18 @@ func decideOnIntactData(d volume.Disk) Decision {
 		return RefuseFork(d.ForkShortfall)
 	case d.Survivor != nil:
 		return Survivor
+	case couldVoteAsCopy(d):
+		return Decision{Action: StartWhenAllowed, Message: "etcd starts once the operator has checked that the volume is no copy."}
 	default:
 		return Decision{Action: StartExisting}
 	}
+}
+
+// couldVoteAsCopy reports whether the operator can tell this volume from a copy, and the member has peers to vote for. A copy has
+// forgotten the writes that it acknowledged after it was made, and would vote for a member that lacks them. That includes the
+// copy of a learner, which may have been promoted since.
+func couldVoteAsCopy(d volume.Disk) bool {
+	return d.Provenance.Identity.Name != "" && len(d.Database.Members) > 1
 }
 
 // checkDataVersion returns a refusal if the embedded etcd cannot read the data's version, and nil otherwise.

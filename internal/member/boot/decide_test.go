@@ -222,7 +222,14 @@ func TestDecide(t *testing.T) {
 		"died three times without an error": {
 			disk: healthyDisk(func(d *volume.Disk) { d.Crashes = 3 }), want: Refuse, reason: memberapi.ReasonCrashed, wantMessage: "out of memory"},
 
-		"halted":                     {disk: healthyDisk(func(d *volume.Disk) { d.Halted = "g" }), want: StayHalted, wantMessage: "waits for the operator"},
+		"halted": {disk: healthyDisk(func(d *volume.Disk) { d.Halted = "g" }), want: StayHalted, wantMessage: "waits for the operator"},
+		"could be a copy, and has peers": {
+			disk: healthyDisk(func(d *volume.Disk) { d.Provenance.Identity.Name, d.Database.Members = "pv", voters(ourMember, 0xa2) }),
+			want: StartWhenAllowed, wantMessage: "no copy"},
+		"could be a copy, and has no peer": {
+			disk: healthyDisk(func(d *volume.Disk) { d.Provenance.Identity.Name, d.Database.Members = "pv", voters(ourMember) }), want: StartExisting},
+		"has peers, and no identity to compare": {
+			disk: healthyDisk(func(d *volume.Disk) { d.Database.Members = voters(ourMember, 0xa2) }), want: StartExisting},
 		"halted, having died before": {disk: healthyDisk(func(d *volume.Disk) { d.Halted, d.Crashes = "g", 3 }), want: StayHalted},
 		"halted and corrupt": {
 			disk: healthyDisk(func(d *volume.Disk) { d.Halted, d.WAL.Condition = "g", volume.Corrupt }), want: Refuse, reason: memberapi.ReasonCorruptWAL},

@@ -6,6 +6,17 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
+// allowStart starts etcd after the operator's check of the volume's identity.
+func (h *Handler) allowStart(req memberapi.AllowStartRequest) (followUp func() error, err error) {
+	pending, isCurrent := h.TakePendingStart(req.StartID)
+	if !isCurrent {
+		return nil, nil
+	}
+
+	h.Log.Info("the operator has checked the identity of the volume")
+	return func() error { return h.Lifecycle.StartPending(pending) }, nil
+}
+
 // admit lets clients in after the operator's check of a cold start.
 func (h *Handler) admit(req memberapi.AdmitRequest) (followUp func() error, err error) {
 	v := h.View()

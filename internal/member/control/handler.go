@@ -52,6 +52,8 @@ type Lifecycle interface {
 	ApplyDecision(boot.Decision) error
 	// Boot inspects the volume again and applies the resulting decision.
 	Boot() error
+	// StartPending starts the etcd that has waited.
+	StartPending(PendingStart) error
 	// CloseEtcd returns once the log and the database are closed.
 	CloseEtcd(*server.Server)
 }
@@ -70,12 +72,31 @@ type View struct {
 	Contents memberapi.Contents
 	Server   *server.Server         // nil unless etcd runs
 	LogEnd   *memberapi.LogPosition // last WAL entry, read when etcd was last stopped
-	Members  etcd.Members           // member list in the database; set while etcd is halted or held
+	Members  etcd.Members           // member list in the database; set while etcd is halted or held, or its start is pending
 	Stopping bool
+	// PendingStart is zero unless etcd waits to be started. Each change of the state ends it.
+	PendingStart PendingStart
 	// Provenance is the content of provenance.json.
 	Provenance memberapi.Provenance
 	// Database is the last applied entry, read together with LogEnd. It is nil until the volume has been read.
 	Database *memberapi.DatabasePosition
+}
+
+// PendingStart is a start of etcd that waits, because the volume may be a copy. See boot.StartWhenAllowed.
+type PendingStart struct {
+	ID    string
+	Since time.Time
+}
+
+// TakePendingStart ends the wait with this ID. It returns false if that has already ended.
+func (h *Handler) TakePendingStart(id string) (pending PendingStart, isCurrent bool) {
+	h.UpdateView(func(v *View) {
+		pending, isCurrent = v.PendingStart, id != "" && v.PendingStart.ID == id
+		if isCurrent {
+			v.PendingStart, v.Members = PendingStart{}, nil
+		}
+	})
+	return pending, isCurrent
 }
 
 // View returns a copy of the current view.
@@ -100,7 +121,10 @@ func (h *Handler) UpdateView(f func(*View)) {
 
 // SetState sets the reported state, reason and message, and the name of the advice.
 func (h *Handler) SetState(state memberapi.State, reason memberapi.Reason, message, adviceName string) {
-	h.UpdateView(func(v *View) { v.State, v.Reason, v.Message, v.Advice = state, reason, message, adviceName })
+	h.UpdateView(func(v *View) {
+		v.State, v.Reason, v.Message, v.Advice = state, reason, message, adviceName
+		v.PendingStart = PendingStart{}
+	})
 }
 
 // WriteRecord persists the record and then updates the view.

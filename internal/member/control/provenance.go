@@ -29,6 +29,8 @@ func (h *Handler) recordProvenance(req memberapi.ProvenanceRequest) (followUp fu
 	switch {
 	case v.State == memberapi.StateHeld && !next.Holds():
 		return h.Lifecycle.Boot, nil
+	case v.PendingStart.ID != "" && next.Holds():
+		return nil, h.Lifecycle.ApplyDecision(boot.Held)
 	case v.Server != nil && next.Finding.Holds():
 		h.Lifecycle.CloseEtcd(v.Server)
 		h.SetStoppedPositions(volume.ScanWAL(h.Layout.WALDir()), volume.ReadDatabase(h.Layout))

@@ -26,7 +26,7 @@ func (h *Handler) Report() memberapi.Report {
 			Authorization: record.Authorization, Halted: record.Halted, Survived: record.Survived,
 		},
 		Binary: etcdline.BinaryVersion().String(), Trust: h.Config.Trust(v.Server), Snapshot: snapshot, Archive: h.ArchiveStatus(),
-		AgentVersion: version.Version, VolumeFormat: volume.Format,
+		AgentVersion: version.Version, VolumeFormat: volume.Format, PendingStart: v.PendingStart.ID,
 	}
 	if record.ID != "" {
 		r.Volume.Provenance = &v.Provenance

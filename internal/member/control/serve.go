@@ -35,6 +35,7 @@ func (h *Handler) HTTPHandler() http.Handler {
 	mux.HandleFunc("POST "+memberapi.PathHalt, serveTask(h, h.halt))
 	mux.HandleFunc("POST "+memberapi.PathForceNewCluster, serveTask(h, h.forceNewCluster))
 	mux.HandleFunc("POST "+memberapi.PathProvenance, serveTask(h, h.recordProvenance))
+	mux.HandleFunc("POST "+memberapi.PathAllowStart, serveTask(h, h.allowStart))
 	mux.HandleFunc("POST "+memberapi.PathAdmit, serveTask(h, h.admit))
 	mux.HandleFunc("PUT "+memberapi.PathSnapshot, h.putSnapshot)
 	mux.HandleFunc("GET "+memberapi.PathWAL, h.newWALHandler())

@@ -25,3 +25,13 @@ type AdmitRequest struct {
 	// Checked ends the ColdStart. It is false if the store has yet to answer.
 	Checked bool `json:"checked,omitempty"`
 }
+
+// PathAllowStart accepts an AllowStartRequest by POST and responds with a Report. The request is idempotent.
+const PathAllowStart = "/v1/allow-start"
+
+// AllowStartRequest lets a member start etcd, after the operator has compared its volume with the recorded identity.
+// It has no effect if the member no longer waits, or waits in another start.
+type AllowStartRequest struct {
+	// StartID is the Report.PendingStart that the operator has checked.
+	StartID string `json:"startID"`
+}

@@ -133,6 +133,8 @@ type Report struct {
 	AgentVersion string `json:"agentVersion,omitempty"`
 	// VolumeFormat is the format in which this agent writes its volume.
 	VolumeFormat int32 `json:"volumeFormat,omitempty"`
+	// PendingStart identifies a start of etcd that waits for an AllowStartRequest, or is empty. The state is then StateStarting.
+	PendingStart string `json:"pendingStart,omitempty"`
 	// Etcd is the status of the embedded server, or nil if etcd is not running.
 	Etcd *Etcd `json:"etcd,omitempty"`
 	// Upgrade is the preparation for another release line, or nil if none was requested since the agent started.
@@ -147,7 +149,7 @@ type Report struct {
 	// is running and before the agent has read the volume.
 	Database *DatabasePosition `json:"database,omitempty"`
 	// LocalMembers is the member list as this member has applied it, and may be stale. It is set only while the member
-	// knows no leader or is halted.
+	// knows no leader, is halted or held, or has a PendingStart.
 	LocalMembers etcd.Members `json:"localMembers,omitempty"`
 	// Archive is the latest status that an archiver has sent to this agent, or nil.
 	Archive *ArchiveStatus `json:"archive,omitempty"`

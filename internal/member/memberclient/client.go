@@ -154,6 +154,11 @@ func (c *Client) RecordProvenance(ctx context.Context, req memberapi.ProvenanceR
 	return c.call(ctx, http.MethodPost, memberapi.PathProvenance, req)
 }
 
+// AllowStart lets the member start etcd on a volume whose identity the operator has checked.
+func (c *Client) AllowStart(ctx context.Context, req memberapi.AllowStartRequest) (memberapi.Report, error) {
+	return c.call(ctx, http.MethodPost, memberapi.PathAllowStart, req)
+}
+
 // Admit lets the member serve clients after a cold start.
 func (c *Client) Admit(ctx context.Context, req memberapi.AdmitRequest) (memberapi.Report, error) {
 	return c.call(ctx, http.MethodPost, memberapi.PathAdmit, req)

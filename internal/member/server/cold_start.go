@@ -35,6 +35,8 @@ const (
 	ordinaryWait = 20 * time.Second
 	// failoverWait applies if another site may have recovered the cluster from its store. The promise is three minutes.
 	failoverWait = 170 * time.Second
+	// maxStartDelay is how long etcd's start waits for the operator's check of the volume. It is a part of the waits above.
+	maxStartDelay = 15 * time.Second
 	// minFailoverOutage is the outage after which a failover is possible.
 	minFailoverOutage = 5 * time.Minute
 
@@ -49,11 +51,16 @@ const (
 type ColdStartConfig struct {
 	// IsGated is false for the first start of a member on its timeline, whose data the operator has just chosen.
 	IsGated bool
+	// Waited is for how long the member has waited before it started etcd.
+	Waited time.Duration
 	// Provenance returns the current record of the volume. It may be nil.
 	Provenance func() memberapi.Provenance `json:"-"`
-	// OrdinaryWait, FailoverWait and FailoverOutage override the times above. Only tests set them.
-	OrdinaryWait, FailoverWait, FailoverOutage time.Duration
+	// OrdinaryWait, FailoverWait, StartDelay and FailoverOutage override the times above. Only tests set them.
+	OrdinaryWait, FailoverWait, StartDelay, FailoverOutage time.Duration
 }
+
+// MaxStartDelay returns how long a start of etcd may be pending.
+func (c ColdStartConfig) MaxStartDelay() time.Duration { return cmp.Or(c.StartDelay, maxStartDelay) }
 
 func (c ColdStartConfig) provenance() memberapi.Provenance {
 	if c.Provenance == nil {
@@ -63,11 +70,13 @@ func (c ColdStartConfig) provenance() memberapi.Provenance {
 }
 
 // chooseWait returns how long a member with a leader waits for the operator's check.
-func (c ColdStartConfig) chooseWait(outage time.Duration) time.Duration {
+// The wait before etcd's start counts towards it, but less the longer ago that was: the operator may be back.
+func (c ColdStartConfig) chooseWait(outage, uptime time.Duration) time.Duration {
+	credit := max(0, c.Waited-uptime)
 	if c.isFailoverPossible(outage) {
-		return cmp.Or(c.FailoverWait, failoverWait)
+		return cmp.Or(c.FailoverWait, failoverWait) - credit
 	}
-	return cmp.Or(c.OrdinaryWait, ordinaryWait)
+	return cmp.Or(c.OrdinaryWait, ordinaryWait) - credit
 }
 
 func (c ColdStartConfig) isFailoverPossible(outage time.Duration) bool {
@@ -78,16 +87,17 @@ func (c ColdStartConfig) isFailoverPossible(outage time.Duration) bool {
 // a leader is as much down as a stopped one, so it closes the gate again once a failover is possible.
 func (s *Server) watchService(log *zap.Logger) {
 	layout := volume.Layout(s.config.Dir)
-	lastServed := time.Now()
+	startedAt := time.Now()
+	lastServed, waitedBeforeStart := startedAt, s.config.ColdStart.Waited
 	interval := min(servingMarkInterval, cmp.Or(s.config.ColdStart.FailoverOutage, minFailoverOutage)/4)
 
 	for {
 		if gate := s.startGate.Load(); !gate.isOpen() {
-			if !s.guardGate(gate, layout.LastServed(), log) {
+			if !s.guardGate(gate, startedAt, layout.LastServed(), log) {
 				return
 			}
-			log.Info("clients are admitted", zap.Duration("waited", gate.waited()))
-			lastServed = time.Now()
+			log.Info("clients are admitted", zap.Duration("waited", waitedBeforeStart+gate.waited()))
+			lastServed, waitedBeforeStart = time.Now(), 0
 		}
 
 		switch now := time.Now(); {
@@ -107,7 +117,7 @@ func (s *Server) watchService(log *zap.Logger) {
 }
 
 // guardGate returns true when the gate is open, and false if etcd stops first.
-func (s *Server) guardGate(gate *startGate, lastServed time.Time, log *zap.Logger) bool {
+func (s *Server) guardGate(gate *startGate, startedAt, lastServed time.Time, log *zap.Logger) bool {
 	ctx, cancel := context.WithCancel(s.Clients.ctx)
 	defer cancel()
 	go s.renewLeasesUntilDone(ctx)
@@ -131,7 +141,7 @@ func (s *Server) guardGate(gate *startGate, lastServed time.Time, log *zap.Logge
 			break
 		}
 		if deadline.IsZero() {
-			deadline = roundStart.Add(s.config.ColdStart.chooseWait(roundStart.Sub(lastServed)))
+			deadline = roundStart.Add(s.config.ColdStart.chooseWait(roundStart.Sub(lastServed), roundStart.Sub(startedAt)))
 		}
 		if !s.confirmRevision(ctx, gate) {
 			continue
@@ -156,13 +166,7 @@ func (s *Server) confirmRevision(ctx context.Context, gate *startGate) bool {
 	if state := gate.report(); state == nil || state.Revision > 0 {
 		return true
 	}
-	if !s.HasJoined() {
-		return false
-	}
-
-	ctx, cancel := context.WithTimeout(ctx, s.Server.Cfg.ElectionTimeout())
-	defer cancel()
-	if s.Server.LinearizableReadNotify(ctx) != nil {
+	if !s.HasJoined() || !s.IsCurrent(ctx) {
 		return false
 	}
 	return s.Scanner.WithBackend(func(etcdline.Backend) { gate.setRevision(s.Server.KV().Rev()) }) == nil

@@ -3,15 +3,11 @@ package server
 import (
 	"cmp"
 	"context"
-	"net"
 	"net/http"
-	"net/url"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
@@ -54,9 +50,7 @@ type peerShortages struct {
 }
 
 func newPeerShortages() *peerShortages {
-	return &peerShortages{transport: &http.Transport{
-		DialContext: (&net.Dialer{Timeout: peerPollTimeout}).DialContext, IdleConnTimeout: 5 * time.Second, MaxResponseHeaderBytes: bounds.MaxHeaderBytes,
-	}}
+	return &peerShortages{transport: newProbeTransport()}
 }
 
 type peerShortage struct {
@@ -103,32 +97,4 @@ func (s *Server) askShortage(ctx context.Context, m etcd.Member) (status int) {
 	ctx, cancel := context.WithTimeout(ctx, peerPollTimeout)
 	defer cancel()
 	return cmp.Or(s.askPeer(ctx, m, http.MethodHead, ShortagePath), noShortage)
-}
-
-// ProbeAddress returns HOST:PORT of another member's probe port.
-func (s *Server) ProbeAddress(m etcd.Member) (address string, isKnown bool) {
-	if len(m.PeerURLs) == 0 || s.Server.IsIDRemoved(uint64(m.ID)) {
-		return "", false
-	}
-	peer, err := url.Parse(m.PeerURLs[0])
-	if err != nil {
-		return "", false
-	}
-	return net.JoinHostPort(peer.Hostname(), strconv.Itoa(s.config.Listen.Probe)), true
-}
-
-// askPeer sends a request to the probe port of another member. It returns the HTTP status, or 0 if there is no response.
-func (s *Server) askPeer(ctx context.Context, m etcd.Member, method, path string) (status int) {
-	address, isKnown := s.ProbeAddress(m)
-	request, err := http.NewRequestWithContext(ctx, method, "http://"+address+path, nil)
-	if !isKnown || err != nil {
-		return 0
-	}
-
-	response, err := s.peers.transport.RoundTrip(request) // uses no proxy, and follows no redirect
-	if err != nil {
-		return 0
-	}
-	_ = response.Body.Close()
-	return response.StatusCode
 }

@@ -27,6 +27,14 @@ func (a *Actor) writeProvenance(ctx context.Context, s *Scope, writes []state.Pr
 	}))
 }
 
+// allowStart starts etcd on the members. An agent ignores the request if it has restarted since the check, perhaps on another volume.
+func (a *Actor) allowStart(ctx context.Context, s *Scope, step action.AllowStart) error {
+	return wrapAgentError(a.forEachAgent(s, step.Members, func(c *memberclient.Client, name etcd.MemberName) error {
+		_, err := c.AllowStart(ctx, step.Requests[slices.Index(step.Members, name)])
+		return err
+	}))
+}
+
 // admitClients opens the members' gates. An agent rejects the request if its etcd has started again since the check.
 func (a *Actor) admitClients(ctx context.Context, s *Scope, step action.AdmitClients) error {
 	return wrapAgentError(a.forEachAgent(s, step.Members, func(c *memberclient.Client, name etcd.MemberName) error {

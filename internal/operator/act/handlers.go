@@ -44,6 +44,7 @@ var handlers = []actionHandler{
 	// action/cold_start.go
 	handler((*Actor).recordIdentity),
 	handler((*Actor).recordFinding),
+	handler((*Actor).allowStart),
 	handler((*Actor).admitClients),
 
 	// action/full_stop.go

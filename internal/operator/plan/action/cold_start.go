@@ -43,6 +43,17 @@ func WrittenMembers(writes []state.ProvenanceWrite) []etcd.MemberName {
 	return list.Map(writes, func(w state.ProvenanceWrite) etcd.MemberName { return w.Name })
 }
 
+// AllowStart lets members start etcd, whose volumes the operator has compared with their recorded identity.
+type AllowStart struct {
+	Members []etcd.MemberName
+	// Requests has the request for each of Members.
+	Requests []memberapi.AllowStartRequest
+}
+
+func (a AllowStart) describe() Description {
+	return Description{Name: "AllowStart", Target: list.Join(a.Members), Members: a.Members}
+}
+
 // AdmitClients lets members serve after a cold start.
 type AdmitClients struct {
 	Members []etcd.MemberName

@@ -66,7 +66,7 @@ func clearFindings(c *state.Cluster) *decision.Decision {
 	// A copy must not vote: it has forgotten what it acknowledged.
 	if copies := list.Filter(members, func(m state.Member) bool { return m.IsCopy() && !m.Provenance().Holds() }); len(copies) > 0 && c.CanSpareCopies() {
 		return writeFinding(copies, alone, reason.ReplacingMember, fmt.Sprintf(
-			"The volume of %s is a copy, and may lack acknowledged writes. Stopping its etcd, to replace it from the other members.", joinNames(copies)))
+			"The volume of %s is a copy, and may lack acknowledged writes. Keeping its etcd from running, and replacing it from the other members.", joinNames(copies)))
 	}
 
 	released := list.Filter(members, func(m state.Member) bool {
@@ -117,6 +117,25 @@ func writeFinding(members []state.Member, finding *memberapi.Finding, reasonCode
 		return m.ChangeProvenance(func(p *memberapi.Provenance) { p.Finding = finding })
 	})
 	return decision.Act(action.RecordFinding{Writes: writes}, reasonCode, cause)
+}
+
+// AllowStart lets members start etcd, and so vote, on their original volumes. A copy starts only if the originals can never be a
+// quorum: its data is then checked for a new timeline. RecordFinding holds any other copy.
+func AllowStart(c *state.Cluster) *decision.Decision {
+	members := list.Filter(c.Members, func(m state.Member) bool { return m.HasPendingStart() && (!m.IsCopy() || c.CopiesPrevail()) })
+	if len(members) == 0 {
+		return nil
+	}
+
+	cause := "No volume of %s is a copy. Starting etcd."
+	if slices.ContainsFunc(members, state.Member.IsCopy) {
+		cause = "Too few original volumes are left for a quorum. Starting etcd on %s without clients, to check the data."
+	}
+	requests := list.Map(members, func(m state.Member) memberapi.AllowStartRequest {
+		return memberapi.AllowStartRequest{StartID: m.Agent.PendingStart}
+	})
+	allow := action.AllowStart{Members: state.MemberNames(members), Requests: requests}
+	return decision.Act(allow, reason.CheckingColdStart, fmt.Sprintf(cause, joinNames(members)))
 }
 
 // AdmitClients opens the members' gates if the check has found nothing, or if the cluster serves already. It ends the check

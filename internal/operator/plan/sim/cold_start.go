@@ -23,8 +23,10 @@ type coldStart struct {
 	snapshot, originals [3]storedVolume
 	// wasRestored is true once a volume has gone back, and wasReverted if one has done so without a trace in its identity.
 	wasRestored, wasReverted bool
-	exemption                exemption
-	witnesses                witnesses
+	// mayCopiesVote is true once the originals have been no quorum, or a copy has started without the operator.
+	mayCopiesVote bool
+	exemption     exemption
+	witnesses     witnesses
 }
 
 // volumeData is the part of a volume's state that only a cold start needs.
@@ -45,6 +47,8 @@ type provenance struct {
 // gate is the state of one start of etcd. The zero value is open, and leaves nothing to check.
 type gate struct {
 	state gateState
+	// isStartPending is true until etcd may start on a volume that could be a copy.
+	isStartPending bool
 	// confirmed is the number of writes at the first linearizable read plus one, or zero before it.
 	confirmed uint8
 	// openedAt is the number of writes that the store had when the gate opened. It stands for the time.
@@ -83,7 +87,7 @@ func (s *State) normalizeColdStart() {
 		case !n.hasData() || !n.confirmed:
 			n.gate = gate{}
 		case !n.isAgentUp() || n.halted || n.isHeld():
-			n.gate = gate{state: gateClosed}
+			n.gate = gate{state: gateClosed, isStartPending: n.data.provenance.identity != 0 && s.clusterSize() > 1}
 			s.forgetStart(i)
 		case n.gate.isOpen() || !s.hasLeader() || !n.isUp():
 		default:
@@ -106,7 +110,7 @@ func (s *State) beginTimeline() {
 
 // forgetStart voids what refers to a start of etcd that has ended. That stands for the unique ID of each start.
 func (s *State) forgetStart(i int) {
-	if s.pending.kind == opAdmitClients {
+	if s.pending.kind == opAllowStart || s.pending.kind == opAdmitClients {
 		if s.pending.members &^= 1 << i; s.pending.members == 0 {
 			s.pending = operation{}
 		}
@@ -117,6 +121,35 @@ func (s *State) forgetStart(i int) {
 }
 
 func startID(i int) string { return string(memberNames[i]) }
+
+// addStartProgress adds the transition in which a member finds that a quorum of other voters has the leader's log.
+func (s *State) addStartProgress(out *transitions, i int) {
+	if !s.nodes[i].hasPendingStart() || !s.hasLeader() {
+		return
+	}
+
+	currentPeers := s.countVoters(func(_ int, n *node) bool { return n.isUp() && s.hasLeadersLog(n) })
+	if etcd.HasQuorum(currentPeers, s.clusterSize()) {
+		s.addNodeTransition(out, startedBesideQuorum, i, func(n *node) { n.gate.isStartPending = false })
+	}
+}
+
+// hasPendingStart reports whether the agent runs, and waits before it starts etcd.
+func (n *node) hasPendingStart() bool {
+	return n.gate.isStartPending && n.isAgentUp() && !n.isStartRefused() && !n.removed && !n.halted && !n.isHeld()
+}
+
+// timeOutStart starts the etcd of a member that has waited long enough, and reports whether it was waiting.
+func (s *State) timeOutStart(i int) bool {
+	n := &s.nodes[i]
+	if !n.hasPendingStart() {
+		return false
+	}
+
+	n.gate.isStartPending = false
+	s.cold.mayCopiesVote = s.cold.mayCopiesVote || n.isCopy()
+	return true
+}
 
 // addGateProgress adds the transition in which a member finds that its leader, or a quorum of other voters, serves.
 func (s *State) addGateProgress(out *transitions, i int) {
@@ -164,6 +197,8 @@ func (s *State) withColdStartArgs(o operation, a action.Action) operation {
 		return s.withProvenance(o, a.Writes)
 	case action.RecordFinding:
 		return s.withProvenance(o, a.Writes)
+	case action.AllowStart:
+		o.members = maskOf(a.Members)
 	case action.AdmitClients:
 		o.members, o.isChecked = maskOf(a.Members), a.Requests[0].Checked
 	case action.AskStore:
@@ -199,10 +234,12 @@ func (s *State) applyColdStartEffect(o operation) operation {
 	return operation{}
 }
 
-// callGatedAgent delivers an admission or a provenance to the agent of ordinal i.
+// callGatedAgent delivers a permission to start, an admission or a provenance to the agent of ordinal i.
 func (s *State) callGatedAgent(o operation, i int) {
 	switch n := &s.nodes[i]; {
 	case !n.isAgentReachable() || !n.hasData():
+	case o.kind == opAllowStart:
+		n.gate.isStartPending = false
 	case o.kind == opAdmitClients:
 		s.openGate(n, o.isChecked)
 	case o.provenance[i].version == n.data.provenance.version+1:
@@ -223,6 +260,10 @@ func (s *State) reportColdStart(i int, n *node, r *memberapi.Report) {
 	}
 	if p.holds && r.Etcd != nil {
 		r.State, r.Etcd, r.Log, r.LocalMembers = memberapi.StateHeld, nil, &memberapi.LogPosition{}, s.listMembers()
+	}
+	if n.hasPendingStart() {
+		r.State, r.PendingStart = memberapi.StateStarting, startID(i)
+		r.Etcd, r.Log, r.LocalMembers = nil, &memberapi.LogPosition{}, s.listMembers()
 	}
 	n.reportRevisions(r)
 

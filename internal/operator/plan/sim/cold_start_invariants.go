@@ -37,6 +37,12 @@ func (s *State) exemptIfBehind(cause exemption) {
 	}
 }
 
+// checkElection verifies that copies beside a quorum of originals do not elect a leader that lacks an acknowledged write.
+func (s *State) checkElection() {
+	isAvoidable := !s.cold.wasReverted && !s.cold.mayCopiesVote
+	s.recordViolationIf(isAvoidable && s.isLeaderBehind(), "a copy has voted for a leader that lacks acknowledged writes")
+}
+
 // exemptOpenGates runs after an election. An admission that is on its way counts as an open gate.
 func (s *State) exemptOpenGates() {
 	if s.acceptsWrites() || s.pending.kind == opAdmitClients {

@@ -17,6 +17,7 @@ func (s *State) addProgress(out *transitions) {
 		s.addKubernetesProgress(out, i)
 		s.addMemberProgress(out, i)
 		s.addCordonProgress(out, i)
+		s.addStartProgress(out, i)
 		s.addGateProgress(out, i)
 	}
 	s.addMoveProgress(out)

@@ -29,6 +29,7 @@ const (
 	gracePeriodEnded    label = "the grace period of demo-%d ends"
 	nodeUncordoned      label = "the node of demo-%d is uncordoned"
 	dayPassed           label = "a day passes"
+	startedBesideQuorum label = "demo-%d finds that a quorum of its peers has all writes"
 	gateFollowed        label = "demo-%d finds that its peers serve"
 	storeAnswered       label = "the store answers"
 	recoveryRequested   label = "a recovery from a survivor is requested, as the condition says"
@@ -91,6 +92,7 @@ const (
 	volumesCopied               label = "the snapshot comes back as other volumes for %s"
 	volumesReverted             label = "the snapshot comes back in place for %s"
 	originalsReturned           label = "the original volumes come back for %s"
+	startTimedOut               label = "demo-%d starts etcd without the operator"
 	gateTimedOut                label = "demo-%d does not wait for the check any longer"
 	operatorRestarted           label = "the operator restarts"
 )

@@ -282,6 +282,11 @@ var mutants = []mutant{
 	{"admits-copies", "state/provenance.go",
 		`return m.PVC != nil &&`, `return !planted("admits-copies") && m.PVC != nil &&`,
 		"-members 1 -faults 2 -changes 1 -reverts -archives", "a revision is served twice"},
+	{"starts-a-copy", "coldstart/check.go",
+		`len(copies) > 0 && c.CanSpareCopies() {`,
+		`len(copies) > 0 && c.CanSpareCopies() { if m := copies[0]; planted("starts-a-copy") && m.HasPendingStart() { ` +
+			`return decision.Act(action.AllowStart{Members: state.MemberNames(copies)}, reason.CheckingColdStart, "Starting etcd.") }`,
+		"-members 3 -faults 2 -changes 1 -reverts", "a copy has voted"},
 	{"forgets-what-it-has-seen", "state/finding.go",
 		`revision := o.SeenRevision`, `revision := o.SeenRevision; if planted("forgets-what-it-has-seen") { return 0 }`,
 		"-members 1 -faults 2 -changes 1 -reverts -archives", "although newer data is known"},

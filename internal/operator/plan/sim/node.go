@@ -168,7 +168,9 @@ func (n *node) startAgent() {
 
 // isUp reports whether the listed member runs and is connected to its peers.
 func (n *node) isUp() bool {
-	return n.isAgentUp() && n.id != 0 && n.hasData() && n.authorizedID == n.id && !n.removed && !n.isStartRefused() && !n.halted && !n.isHeld()
+	isListed := n.id != 0 && n.authorizedID == n.id && !n.removed
+	isKeptFromStarting := n.isStartRefused() || n.halted || n.isHeld() || n.gate.isStartPending
+	return n.isAgentUp() && n.hasData() && isListed && !isKeptFromStarting
 }
 
 // isHeld reports whether the volume's provenance keeps etcd from running.

@@ -39,7 +39,7 @@ func (s *State) normalize() {
 
 // hasJoined reports whether etcd has applied its leader's log since it started.
 func (s *State) hasJoined(n *node) bool {
-	runsEtcd := n.isAgentUp() && n.hasData() && !n.isStartRefused() && !n.data.provenance.holds
+	runsEtcd := n.isAgentUp() && n.hasData() && !n.isStartRefused() && !n.data.provenance.holds && !n.gate.isStartPending
 	joinsNow := s.hasLeader() && n.isUp() && n.started && s.hasLeadersLog(n)
 	return runsEtcd && (n.joined || joinsNow)
 }

@@ -68,6 +68,7 @@ const (
 	opOpenCluster
 	opRecordIdentity
 	opRecordFinding
+	opAllowStart
 	opAdmitClients
 	opAskStore
 	opDeleteWitnessJob
@@ -101,7 +102,7 @@ var kindNames = [...]string{
 	"nothing", "Apply", "ConfirmFormed", "MarkVolumes", "ScaleStatefulSet", "RecreateStatefulSet", "ExpandVolumes", "AddLearner", "AuthorizeLearner", "Promote",
 	"MoveLeader", "RemoveMember", "DisarmCorrupt", "LeaveService", "DisconnectClients", "JoinService", "DeleteStaleClaim", "ForceDeletePod",
 	"UpdateTemplate", "RecreatePods", "RestartMember", "ValidateSpec", "Defragment", "WriteNoOp", "IssueCertificates", "RotateAuthorities", "CompareKeys",
-	"OpenCluster", "RecordIdentity", "RecordFinding", "AdmitClients", "AskStore", "DeleteWitnessJob", "CreateRestore",
+	"OpenCluster", "RecordIdentity", "RecordFinding", "AllowStart", "AdmitClients", "AskStore", "DeleteWitnessJob", "CreateRestore",
 	"BeginBootstrap", "ResumeBootstrap", "FailBootstrap", "ForgetBootstrap", "RecordFormed", "AuthorizeVolumes", "DiscardBootstrap",
 	"BeginRestore", "CancelRestore", "HaltEtcd", "DeleteLostMember", "MarkUniqueWrites", "ForceNewCluster",
 	"VerifyBackup", "SendSnapshot", "SupersedeVolumes", "SwitchEpoch", "RecordEpoch", "RollBackRestore", "CompleteRestore", "DeleteOldVolumes",

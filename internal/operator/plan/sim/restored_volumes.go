@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
@@ -80,6 +81,9 @@ func (s *State) mountVolume(i int, v storedVolume) bool {
 	n.data, n.pv, n.token, n.authorizedID = v.data, v.pv, v.token, v.authorizedID
 	n.halted, n.isSurvivor, n.crashed = false, false, true
 	s.cold.wasRestored = true
+
+	originals := s.countVoters(func(_ int, n *node) bool { return !n.isCopy() })
+	s.cold.mayCopiesVote = s.cold.mayCopiesVote || !etcd.HasQuorum(originals, s.clusterSize())
 	return true
 }
 
@@ -144,6 +148,7 @@ func (s *State) addColdStartFaults(out *transitions) {
 	}
 
 	for i := range s.options.Members {
+		s.addIfEnabled(out, startTimedOut, i, func(s *State) bool { return s.timeOutStart(i) })
 		s.addIfEnabled(out, gateTimedOut, i, func(s *State) bool { return s.timeOutGate(i) })
 		if s.nodes[i].isAgentReachable() {
 			s.addNodeTransition(out, connectionLost, i, func(n *node) { n.unreachable = true })

@@ -57,6 +57,8 @@ func (s *State) hasFollowers() bool {
 
 // beginTerm starts the term of a new leader, and reports whether a quorum can follow it.
 func (s *State) beginTerm() bool {
+	s.checkElection()
+
 	c, log := &s.cold, &s.nodes[s.leader].data.logPosition
 	if log.writes < c.termEnds[log.term] {
 		c.lastTerm++

@@ -49,7 +49,8 @@ func (s *Story) restoredVolumeKeywords() keywords {
 			n.pvcUID, n.markedCluster, n.markedMember = n.pvcUID+1, 0, 0
 			return true
 		}),
-		"timeout": withMembers(func(mask uint8) bool { return model.forEachVolume(mask, (*State).timeOutGate) }), // the gates open by themselves
+		"unchecked": withMembers(func(mask uint8) bool { return model.forEachVolume(mask, (*State).timeOutStart) }), // etcd starts without the operator
+		"timeout":   withMembers(func(mask uint8) bool { return model.forEachVolume(mask, (*State).timeOutGate) }),  // the gates open by themselves
 	}
 }
 

@@ -21,11 +21,17 @@ func (m Member) ColdStart() *memberapi.ColdStart {
 	return m.Agent.Etcd.ColdStart
 }
 
+// HasPendingStart reports whether the member waits for the operator to compare its volume with the recorded identity.
+func (m Member) HasPendingStart() bool { return m.Agent != nil && m.Agent.PendingStart != "" }
+
 // AwaitsCheck reports whether the member's etcd runs, but keeps clients out.
 func (m Member) AwaitsCheck() bool {
 	start := m.ColdStart()
 	return start != nil && !start.Admitted
 }
+
+// AwaitsOperator reports whether the member waits for either check, before or after the start of etcd.
+func (m Member) AwaitsOperator() bool { return m.HasPendingStart() || m.AwaitsCheck() }
 
 // LeadingMember returns the running member that leads the recorded timeline, if there is a quorum.
 func (o *Observation) LeadingMember() (Member, bool) {
