@@ -239,8 +239,13 @@ func testOverwrite(t *testing.T, fixture storeFixture) {
 }
 
 // testConcurrent verifies that exactly one of several concurrent writers creates an object.
+// testConcurrent needs more patience than the other tests have. SeaweedFS lets one writer of a key through at a time, with growing pauses,
+// so the eighth gets no answer for 30 seconds and repeats its request. Like a Job, the test reads before it writes: a store that has
+// never answered gets less time.
 func testConcurrent(t *testing.T, fixture storeFixture) {
-	s := fixture.openStore(t)
+	s := fixture.openStore(t, func(o *Options) { o.Patience = time.Minute })
+	must(t, s.Check(t.Context()))
+
 	for round := range 5 {
 		key := fmt.Sprintf("contested-%d", round)
 		results := make([]error, 8)
