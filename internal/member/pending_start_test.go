@@ -1,9 +1,11 @@
 package member
 
 import (
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
 )
@@ -104,5 +106,24 @@ func TestPendingStartEnds(t *testing.T) {
 	startReady(pods...)
 	if took := time.Since(startTime); took < delay {
 		t.Errorf("the members serve after %s, without their wait", took)
+	}
+}
+
+// TestOutdatedMemberListIsNoQuorum verifies that peers do not confirm a quorum of other voters than their own.
+func TestOutdatedMemberListIsNoQuorum(t *testing.T) {
+	t.Parallel()
+	pods := newFormedCluster(t, 3)
+	s := pods[0].member.View().Server
+	hasQuorum := func(members etcd.Members, rounds int) bool {
+		isWanted := func() bool { rounds--; return rounds > 0 }
+		return server.AwaitCurrentQuorum(t.Context(), pods[0].member.Config, members, s.ID(), isWanted)
+	}
+
+	if !hasQuorum(s.Members(), 200) {
+		t.Fatal("the peers do not confirm their own member list")
+	}
+	peers := slices.DeleteFunc(s.Members(), func(m etcd.Member) bool { return m.ID == s.ID() })
+	if hasQuorum(peers, 4) {
+		t.Error("the peers confirm a list of two voters")
 	}
 }

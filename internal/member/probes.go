@@ -70,8 +70,8 @@ func (m *Member) probeHandler() http.Handler {
 
 // serveCurrent tells a starting peer whether this member has every acknowledged write.
 func (m *Member) serveCurrent(w http.ResponseWriter, r *http.Request) {
-	if s := m.View().Server; s == nil || !s.IsCurrent(r.Context()) {
-		writeProbeResponse(w, http.StatusServiceUnavailable, "no linearizable read succeeds")
+	if s := m.View().Server; s == nil || !s.ConfirmsCurrent(r) {
+		writeProbeResponse(w, http.StatusServiceUnavailable, "no linearizable read succeeds, or the voters differ")
 		return
 	}
 	writeProbeResponse(w, http.StatusOK, "ok")

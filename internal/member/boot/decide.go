@@ -193,7 +193,7 @@ func decideOnIntactData(d volume.Disk) Decision {
 
 // couldVoteAsCopy reports whether the operator can tell this volume from a copy, and the member has peers to vote for. A copy has
 // forgotten the writes that it acknowledged after it was made, and would vote for a member that lacks them. That includes the
-// copy of a learner, which may have been promoted since.
+// copy of a learner, which may have been promoted since. A sole member elects itself, and a leader grants no vote.
 func couldVoteAsCopy(d volume.Disk) bool {
 	return d.Provenance.Identity.Name != "" && len(d.Database.Members) > 1
 }

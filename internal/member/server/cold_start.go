@@ -166,7 +166,7 @@ func (s *Server) confirmRevision(ctx context.Context, gate *startGate) bool {
 	if state := gate.report(); state == nil || state.Revision > 0 {
 		return true
 	}
-	if !s.HasJoined() || !s.IsCurrent(ctx) {
+	if !s.HasJoined() || !s.isCurrent(ctx) {
 		return false
 	}
 	return s.Scanner.WithBackend(func(etcdline.Backend) { gate.setRevision(s.Server.KV().Rev()) }) == nil

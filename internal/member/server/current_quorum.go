@@ -3,17 +3,36 @@ package server
 import (
 	"context"
 	"net/http"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // CurrentPath is the path on the probe port that answers with 200 if the member has applied every write that was acknowledged
-// before the request.
+// before the request, and has the same voters as the caller. The member list of a copy may be outdated, and its quorum too small.
 const CurrentPath = "/currentz"
 
-// IsCurrent reports whether a linearizable read succeeds.
-func (s *Server) IsCurrent(ctx context.Context) bool {
+// votersParameter is the query parameter of CurrentPath.
+const votersParameter = "voters"
+
+func formatVoters(members etcd.Members) string {
+	var ids []string
+	for _, voter := range members.Voters() {
+		ids = append(ids, voter.ID.String())
+	}
+	slices.Sort(ids)
+	return strings.Join(ids, "-")
+}
+
+// ConfirmsCurrent reports whether a request to CurrentPath gets status 200.
+func (s *Server) ConfirmsCurrent(r *http.Request) bool {
+	return s.isCurrent(r.Context()) && r.URL.Query().Get(votersParameter) == formatVoters(s.Members())
+}
+
+// isCurrent reports whether a linearizable read succeeds.
+func (s *Server) isCurrent(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, s.Server.Cfg.ElectionTimeout())
 	defer cancel()
 	return s.leader() != 0 && s.Server.LinearizableReadNotify(ctx) == nil
@@ -27,7 +46,7 @@ func AwaitCurrentQuorum(ctx context.Context, config Config, members etcd.Members
 	transport := newProbeTransport()
 	defer transport.CloseIdleConnections()
 
-	voters := members.Voters()
+	voters, path := members.Voters(), CurrentPath+"?"+votersParameter+"="+formatVoters(members)
 	answers := make(chan struct{}, len(voters))
 	for _, voter := range voters {
 		address, isKnown := config.probeAddress(voter)
@@ -35,7 +54,7 @@ func AwaitCurrentQuorum(ctx context.Context, config Config, members etcd.Members
 			continue
 		}
 		go func() {
-			if awaitCurrent(ctx, transport, address) {
+			if awaitCurrent(ctx, transport, address, path) {
 				answers <- struct{}{}
 			}
 		}()
@@ -57,10 +76,10 @@ func AwaitCurrentQuorum(ctx context.Context, config Config, members etcd.Members
 }
 
 // awaitCurrent asks one member until it is current. It returns false if ctx is done first.
-func awaitCurrent(ctx context.Context, transport *http.Transport, address string) bool {
+func awaitCurrent(ctx context.Context, transport *http.Transport, address, path string) bool {
 	for {
 		attempt, cancel := context.WithTimeout(ctx, peerPollTimeout)
-		status := askProbePort(attempt, transport, address, http.MethodHead, CurrentPath)
+		status := askProbePort(attempt, transport, address, http.MethodHead, path)
 		cancel()
 		if status == http.StatusOK {
 			return true

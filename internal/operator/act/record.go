@@ -34,15 +34,27 @@ func (a *Actor) writeIntent(ctx context.Context, s *Scope, step action.Action, m
 	if len(resource.VolumeOwnerRefs(base)) > 0 {
 		next.Status.Record.VolumesOwned = true // Set before any action can add an owner reference. Only retain clears it.
 	}
-	next.Status.Record.Intent = &v1alpha1.Intent{Number: 1, Action: action.Describe(step).Name, Target: intentTarget(step)}
-	if last := base.Status.Record.Intent; last != nil {
-		next.Status.Record.Intent.Number = last.Number + 1
-	}
+	next.Status.Record.Intent = nextIntent(base.Status.Record.Intent, step)
 	if err := a.PatchStatus(ctx, base, next); err != nil {
 		return fmt.Errorf("record the intent: %w", err)
 	}
 	*s.Cluster = *next
 	return nil
+}
+
+// nextIntent returns the intent that follows last, which may be nil.
+func nextIntent(last *v1alpha1.Intent, step action.Action) *v1alpha1.Intent {
+	description := action.Describe(step)
+	next := &v1alpha1.Intent{Number: 1, Action: description.Name, Target: intentTarget(step)}
+	if last == nil {
+		return next
+	}
+
+	next.Number = last.Number + 1
+	if description.ContinuesIntent {
+		next.Action, next.Target = last.Action, last.Target
+	}
+	return next
 }
 
 func intentTarget(step action.Action) string {

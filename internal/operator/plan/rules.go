@@ -48,7 +48,7 @@ var preconditionRules = []rule{
 	{"trackRequest", maintenance.TrackRequest},
 	// Write onto the volumes that they are copies, or lack the newest data. Unless the cluster serves, that stops etcd.
 	{"recordFinding", coldstart.RecordFinding},
-	// Let etcd start on volumes that are no copies. A paused cluster restarts too.
+	// Let etcd start on original volumes, and keep copies from voting. A paused cluster restarts too.
 	{"allowStart", coldstart.AllowStart},
 	// Let clients in after a cold start whose check has passed. A paused cluster restarts too.
 	{"admitClients", coldstart.AdmitClients},

@@ -30,6 +30,9 @@ type Description struct {
 	// Background marks a Deferrable action that runs between the steps of any operation. It has an Event, but changes
 	// no condition, and frees no rollout slot. Any error defers it for a few seconds.
 	Background bool
+	// ContinuesIntent marks an action that only lets the previous one take effect. Its intent has a new number, but still
+	// names that action, because later rules ask what has stopped the members.
+	ContinuesIntent bool
 }
 
 // Describe returns the description of an action, or the zero Description for nil.

@@ -51,7 +51,7 @@ type AllowStart struct {
 }
 
 func (a AllowStart) describe() Description {
-	return Description{Name: "AllowStart", Target: list.Join(a.Members), Members: a.Members}
+	return Description{Name: "AllowStart", Target: list.Join(a.Members), Members: a.Members, ContinuesIntent: true}
 }
 
 // AdmitClients lets members serve after a cold start.

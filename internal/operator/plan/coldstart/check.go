@@ -61,12 +61,9 @@ func stopForRecovery(c *state.Cluster, judged *memberapi.Finding) *memberapi.Fin
 // clearFindings handles a cluster without a finding, in which only single volumes may be unfit.
 func clearFindings(c *state.Cluster) *decision.Decision {
 	members := c.MembersOfTimeline()
-	alone := &memberapi.Finding{Kind: memberapi.FindingCopied, Witness: memberapi.WitnessVolumes, Alone: true}
 
-	// A copy must not vote: it has forgotten what it acknowledged.
 	if copies := list.Filter(members, func(m state.Member) bool { return m.IsCopy() && !m.Provenance().Holds() }); len(copies) > 0 && c.CanSpareCopies() {
-		return writeFinding(copies, alone, reason.ReplacingMember, fmt.Sprintf(
-			"The volume of %s is a copy, and may lack acknowledged writes. Keeping its etcd from running, and replacing it from the other members.", joinNames(copies)))
+		return holdCopies(copies, reason.ReplacingMember, "Keeping its etcd from running, and replacing it from the other members.")
 	}
 
 	released := list.Filter(members, func(m state.Member) bool {
@@ -85,12 +82,18 @@ func clearFindings(c *state.Cluster) *decision.Decision {
 		return own.Holds() && !own.Alone && own.Kind != memberapi.FindingSuperseded
 	}
 	if outdated := list.Filter(released, isOutdated); len(outdated) > 0 {
-		alone.Kind = memberapi.FindingBehind
+		alone := &memberapi.Finding{Kind: memberapi.FindingBehind, Witness: memberapi.WitnessVolumes, Alone: true}
 		return writeFinding(outdated, alone, reason.ReplacingMember, fmt.Sprintf(
 			"A quorum of members has the newest data again. %s was held on older data, and is replaced.", joinNames(outdated)))
 	}
 	return writeFinding(released, nil, reason.CheckingColdStart, fmt.Sprintf(
 		"The cause for which the data of %s was held back is gone. Checking the data again.", joinNames(released)))
+}
+
+// holdCopies keeps copies from voting, because they have forgotten what they acknowledged. effect is a sentence.
+func holdCopies(copies []state.Member, reasonCode reason.Reason, effect string) *decision.Decision {
+	alone := &memberapi.Finding{Kind: memberapi.FindingCopied, Witness: memberapi.WitnessVolumes, Alone: true}
+	return writeFinding(copies, alone, reasonCode, fmt.Sprintf("The volume of %s is a copy, and may lack acknowledged writes. %s", joinNames(copies), effect))
 }
 
 // holdFormerTimeline stops members that have started on volumes from before a restore or recovery that the status knows of.
@@ -117,25 +120,6 @@ func writeFinding(members []state.Member, finding *memberapi.Finding, reasonCode
 		return m.ChangeProvenance(func(p *memberapi.Provenance) { p.Finding = finding })
 	})
 	return decision.Act(action.RecordFinding{Writes: writes}, reasonCode, cause)
-}
-
-// AllowStart lets members start etcd, and so vote, on their original volumes. A copy starts only if the originals can never be a
-// quorum: its data is then checked for a new timeline. RecordFinding holds any other copy.
-func AllowStart(c *state.Cluster) *decision.Decision {
-	members := list.Filter(c.Members, func(m state.Member) bool { return m.HasPendingStart() && (!m.IsCopy() || c.CopiesPrevail()) })
-	if len(members) == 0 {
-		return nil
-	}
-
-	cause := "No volume of %s is a copy. Starting etcd."
-	if slices.ContainsFunc(members, state.Member.IsCopy) {
-		cause = "Too few original volumes are left for a quorum. Starting etcd on %s without clients, to check the data."
-	}
-	requests := list.Map(members, func(m state.Member) memberapi.AllowStartRequest {
-		return memberapi.AllowStartRequest{StartID: m.Agent.PendingStart}
-	})
-	allow := action.AllowStart{Members: state.MemberNames(members), Requests: requests}
-	return decision.Act(allow, reason.CheckingColdStart, fmt.Sprintf(cause, joinNames(members)))
 }
 
 // AdmitClients opens the members' gates if the check has found nothing, or if the cluster serves already. It ends the check

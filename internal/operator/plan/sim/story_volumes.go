@@ -56,5 +56,8 @@ func (s *Story) restoredVolumeKeywords() keywords {
 
 // applyToIntent remembers the last action, as the status does.
 func (s *Story) applyToIntent(a action.Action) {
+	if action.Describe(a).ContinuesIntent {
+		return
+	}
 	s.overlay.Record.LastStep = map[string]state.Step{"RestartMember": state.StepRestart, "LiftSupersession": state.StepRollback}[action.Describe(a).Name]
 }

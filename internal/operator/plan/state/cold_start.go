@@ -125,10 +125,11 @@ func (c *Cluster) StoreQuestion() *StoreQuestion {
 func (c *Cluster) AwaitsStore() bool { return c.StoreCheck.Answer == nil && c.StoreQuestion() != nil }
 
 // MembersOfTimeline returns the members with data of the recorded timeline whose agents keep a provenance.
-func (o *Observation) MembersOfTimeline() []Member {
-	return list.Filter(o.Members, func(m Member) bool {
-		return m.HasProvenance() && m.Agent.Volume.Authorization.ClusterID == o.Record.ClusterID
-	})
+func (o *Observation) MembersOfTimeline() []Member { return list.Filter(o.Members, o.IsOfTimeline) }
+
+// IsOfTimeline reports whether a member is one of MembersOfTimeline.
+func (o *Observation) IsOfTimeline(m Member) bool {
+	return m.HasProvenance() && m.Agent.Volume.Authorization.ClusterID == o.Record.ClusterID
 }
 
 // voterReplicas returns the replicas of the voters, and the number of voters. Without a quorum, it relies on the agents' lists.
