@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -24,6 +25,15 @@ func AwaitUnhealthyMembers(c *state.Cluster) *decision.Decision {
 		return d.Note(fmt.Sprintf("Only the data of %s can tell who is right", list.Join(state.MemberNames(replicas))), state.NotReadyMessages(replicas)).
 			Advise(state.AdviceFor(replicas...)...).OrInspect(replicas)
 	}
+
+	// An outvoted member has withdrawn from its clients. It does not come back by waiting.
+	hasOtherCause := func(m state.Member) bool {
+		return m.Agent == nil || m.Agent.Etcd == nil || m.Agent.Etcd.Withheld != memberapi.WithheldOutvoted
+	}
+	if d := ReportHashMismatch(c); d != nil && !slices.ContainsFunc(replicas, hasOtherCause) {
+		return d
+	}
+
 	cause := fmt.Sprintf("%s Waiting for %s", describeAvailability(c), state.NotReadyMessages(replicas))
 	return decision.WithReplaceAdvice(c, unhealthy, decision.AwaitMembers(replicas, reason.MemberNotReady, cause))
 }

@@ -282,9 +282,10 @@ var mutants = []mutant{
 	{"admits-copies", "state/provenance.go",
 		`return m.PVC != nil &&`, `return !planted("admits-copies") && m.PVC != nil &&`,
 		"-members 1 -faults 2 -changes 1 -reverts -archives", "a revision is served twice"},
-	{"starts-a-copy", "state/cold_start.go",
-		`func (c *Cluster) CopiesPrevail() bool {`,
-		`func (c *Cluster) CopiesPrevail() bool { if planted("starts-a-copy") { return slices.ContainsFunc(c.Members, Member.IsCopy) }`,
+	{"starts-a-copy", "coldstart/check.go",
+		`len(copies) > 0 && c.CanSpareCopies() {`,
+		`len(copies) > 0 && c.CanSpareCopies() { if planted("starts-a-copy") && copies[0].HasPendingStart() { ` +
+			`return decision.Act(action.AllowStart{Members: state.MemberNames(copies)}, reason.CheckingColdStart, "Starting etcd.") }`,
 		"-members 3 -faults 1 -changes 1 -reverts", "a copy has voted"},
 	{"forgets-what-it-has-seen", "state/finding.go",
 		`revision := o.SeenRevision`, `revision := o.SeenRevision; if planted("forgets-what-it-has-seen") { return 0 }`,
@@ -301,7 +302,7 @@ var mutants = []mutant{
 		"-members 1 -faults 2 -changes 1 -reverts -archives", "although newer data is known"},
 	{"later-term-survives", "recovery/survivor_choice.go",
 		`|| s.wentBackInTime(m) {`, `|| s.wentBackInTime(m) && !planted("later-term-survives") {`,
-		"-members 3 -faults 1 -changes 1 -reverts -depth 6", "has less than another member"},
+		"-members 3 -faults 1 -changes 1 -reverts -depth 10", "has less than another member"},
 }
 
 // modelMutants leave the planner unchanged. They use flags to disable a safeguard of the modeled operator or etcd.

@@ -49,7 +49,7 @@ func StandardScenarios() []Scenario {
 		{"forks: a survivor of five that loses its status", Options{Members: 5, Faults: 3, SurvivorOnly: true, StatusLoss: true}},
 		{"restored volumes: one member with a store, two writes, three faults", Options{Members: 1, Faults: 3, Changes: 2, RestoredVolumes: true, Store: true}},
 		{"restored volumes: three members with a store, one write, one fault", Options{Members: 3, Faults: 1, Changes: 1, RestoredVolumes: true, Store: true}},
-		{"restored volumes: three members, one write, two faults, in the first steps", Options{Members: 3, Faults: 2, Changes: 1, RestoredVolumes: true, Depth: 6}},
+		{"restored volumes: three members, one write, two faults, in the first steps", Options{Members: 3, Faults: 2, Changes: 1, RestoredVolumes: true, Depth: 8}},
 	}
 }
 
@@ -72,7 +72,7 @@ func LongScenarios() []Scenario {
 		{"three members whose data a backup replaces, two changes, one fault", Options{Members: 3, Faults: 1, Changes: 2, RestoreOnly: true}},
 		{"three members, three changes of the spec", Options{Members: 3, Changes: 3, Configs: 3}},
 		{"restored volumes: three members with a store, two writes, one fault", Options{Members: 3, Faults: 1, Changes: 2, RestoredVolumes: true, Store: true}},
-		{"restored volumes: three members, one write, two faults", Options{Members: 3, Faults: 2, Changes: 1, RestoredVolumes: true, Depth: 11}},
+		{"restored volumes: three members, one write, two faults", Options{Members: 3, Faults: 2, Changes: 1, RestoredVolumes: true, Depth: 13}},
 	}
 }
 
