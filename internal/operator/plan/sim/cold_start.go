@@ -72,6 +72,11 @@ func (n *node) isCopy() bool {
 	return n.data.provenance.identity != 0 && n.data.provenance.identity != n.pv+1
 }
 
+// couldVoteAsCopy reports whether an agent waits before it starts etcd, as boot.Decide does.
+func (s *State) couldVoteAsCopy(n *node) bool {
+	return n.data.provenance.identity != 0 && s.clusterSize() > 1
+}
+
 // normalizeColdStart closes the gate of each etcd that has stopped, and lets running members learn from their leader.
 func (s *State) normalizeColdStart() {
 	c := &s.cold
@@ -87,7 +92,7 @@ func (s *State) normalizeColdStart() {
 		case !n.hasData() || !n.confirmed:
 			n.gate = gate{}
 		case !n.isAgentUp() || n.halted || n.isHeld():
-			n.gate = gate{state: gateClosed, isStartPending: n.data.provenance.identity != 0 && s.clusterSize() > 1}
+			n.gate = gate{state: gateClosed, isStartPending: s.couldVoteAsCopy(n)}
 			s.forgetStart(i)
 		case n.gate.isOpen() || !s.hasLeader() || !n.isUp():
 		default:
