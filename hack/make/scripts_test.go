@@ -118,7 +118,9 @@ both: ; @test -f tested || { touch tested; $(download_error); echo '=== FAIL: p 
 	if err == nil {
 		t.Error("a tier with failed stages passed")
 	}
-	for _, want := range []string{`good +\d+ s  passed`, `download +\d+ s  passed`, `failed stages: make bad both\n`} {
+	for _, want := range []string{
+		`good +\d+ s  passed`, `download +\d+ s  passed`, `both\.log:=== FAIL: p TestPromise\n`, `failed stages: make bad both\n`,
+	} {
 		if !regexp.MustCompile(want).Match(output) {
 			t.Errorf("no match for %q in:\n%s", want, output)
 		}

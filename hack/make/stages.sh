@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes each stage of a tier, continues after a failure, and lists the results. Logs go to dist/logs/TIER.
+# Makes each stage of a tier, continues after a failure, and lists the results and the failed tests. Logs go to dist/logs/TIER.
 #
 #   stages.sh TIER STAGE...     an argument "a b | c d" runs a and then b, at the same time as c and then d
 set -euo pipefail
@@ -56,6 +56,7 @@ echo
 cat "$logs/results"
 grep '^FLAKY ' /dev/null "$logs"/*.log || true
 if grep -q FAILED "$logs/results"; then
+  grep '^=== FAIL: ' /dev/null "$logs"/*.log || true
   echo "make $tier failed after $SECONDS s. To repeat the failed stages: make$(awk '/FAILED/ { printf " %s", $1 }' "$logs/results")"
   exit 1
 fi

@@ -223,14 +223,26 @@ func TestAllMembersStopQuickly(t *testing.T) {
 	})
 	t.Run("no successor answers", func(t *testing.T) {
 		t.Parallel()
-		pods, processes := spawnFormedCluster(t, withLongElectionTimeout)
-		leader, followers := waitForLeader(t, pods)
-		for _, p := range followers {
-			must(t, processes[p].Signal(syscall.SIGSTOP))
-		}
-		log := leader.terminateAndReadLog(processes[leader]) // A duration would include the stalls of a busy machine.
+		// raft checks the quorum once in each election timeout, and soon after a first election. If that check follows the
+		// freeze, no follower counts as active, and the leader rightly stops without an attempt.
+		var log string // A duration would include the stalls of a busy machine.
+		waitFor(t, "a leader that chooses a frozen successor", func() bool {
+			log = stopLeaderOfFrozenFollowers(t)
+			return strings.Contains(log, "leadership transfer starting")
+		})
 		if strings.Count(log, "leadership transfer starting") != 1 || !strings.Contains(log, "no member has taken over") {
 			t.Errorf("want one attempt, which ends after %v:\n%s", server.MaxTransferWait, log)
 		}
 	})
+}
+
+// stopLeaderOfFrozenFollowers forms a cluster, freezes the followers, terminates the leader, and returns the leader's log.
+func stopLeaderOfFrozenFollowers(t *testing.T) string {
+	t.Helper()
+	pods, processes := spawnFormedCluster(t, withLongElectionTimeout)
+	leader, followers := waitForLeader(t, pods)
+	for _, p := range followers {
+		must(t, processes[p].Signal(syscall.SIGSTOP))
+	}
+	return leader.terminateAndReadLog(processes[leader])
 }
