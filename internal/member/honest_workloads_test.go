@@ -77,16 +77,21 @@ func addDeletedKeys(t *testing.T, root *clientv3.Client, prefix string, count in
 		for i := range batches {
 			puts := make([]clientv3.Op, width)
 			for j := range puts {
-				puts[j] = clientv3.OpPut(fmt.Sprintf("%s%x", prefix, rand.Int64()), "")
+				puts[j] = clientv3.OpPut(fmt.Sprintf("%s%x", prefix, rand.Uint64()), "")
 			}
 			batches[i] = txnOf(puts...)
 		}
 		return tryOp(ctx, root, txnOf(batches...))
 	}))
-	deletion, err := root.Delete(t.Context(), prefix, clientv3.WithPrefix())
-	must(t, err)
-	if deletion.Deleted != int64(count) {
-		t.Fatalf("%s has %d deleted keys, want %d", prefix, deletion.Deleted, count)
+
+	var deleted int64
+	for _, digit := range "0123456789abcdef" { // On a busy machine, one deletion of all keys exceeds etcd's request timeout.
+		deletion, err := root.Delete(t.Context(), prefix+string(digit), clientv3.WithPrefix())
+		must(t, err)
+		deleted += deletion.Deleted
+	}
+	if deleted != int64(count) {
+		t.Fatalf("%s has %d deleted keys, want %d", prefix, deleted, count)
 	}
 }
 
