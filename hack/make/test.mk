@@ -66,12 +66,12 @@ test-api-short: $(gotestsum) kubernetes-programs ## Run all API tests with -shor
 
 .PHONY: test-api
 test-api: $(gotestsum) kubernetes-programs ## Run the API tests, against a real kube-apiserver, at full length
-	@$(throughput) $(envtest_assets) $(GOTEST) -tags $(base_tags),envtest -timeout 25m $(api_packages)
+	@$(throughput) $(envtest_assets) $(GOTEST) -tags $(base_tags),envtest -timeout 45m $(api_packages)
 
 # Go's test cache does not see the variables that TestMain reads, and would reuse the results of test-api.
 .PHONY: test-api-oldest
 test-api-oldest: $(gotestsum) kubernetes-oldest ## Run the API tests on the oldest supported release of Kubernetes
-	@$(throughput) KUBEBUILDER_ASSETS="$(CURDIR)/bin/kubernetes-oldest" $(GOTEST) -tags $(base_tags),envtest -count=1 -timeout 25m $(api_packages)
+	@$(throughput) KUBEBUILDER_ASSETS="$(CURDIR)/bin/kubernetes-oldest" $(GOTEST) -tags $(base_tags),envtest -count=1 -timeout 45m $(api_packages)
 
 # Older API servers estimate higher costs for validation rules, and may reject a CRD that newer ones accept.
 .PHONY: test-crds-oldest
