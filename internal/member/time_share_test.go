@@ -65,7 +65,11 @@ func (m *sharedMember) requireOvertaken(client *clientv3.Client, user string, co
 	var finished atomic.Int64
 	var senders errgroup.Group
 	for range count {
-		senders.Go(func() error { defer finished.Add(1); return m.do(client, costly)() })
+		senders.Go(func() error {
+			defer finished.Add(1)
+			_, err := client.Do(m.ctx, costly) // The last one waits for all others, so it needs more than one request's deadline.
+			return err
+		})
 	}
 	waitFor(m.t, "the costly requests", func() bool { return m.readMetric(requests) >= before+float64(count) && finished.Load() > 0 })
 	for _, write := range cheap {
