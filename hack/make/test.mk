@@ -91,10 +91,12 @@ test-fleet-short: $(gotestsum) kubernetes-programs
 
 # Only the race detector needs cgo. With -exec, the binaries that tests build reuse the packages that were compiled without it.
 # etcd's package embed is not instrumented: its AddFlags resets two global timeouts, which the other members of a test process read.
-# A pod runs only one member. The skipped tests depend on how long etcd takes to apply a request, which the race detector multiplies.
+# A pod runs only one member. Go's size-specialized allocations in such a package bypass the detector, which then reports reused memory as a race.
+# The skipped tests depend on how long etcd takes to apply a request, which the race detector multiplies.
 .PHONY: test-race
 test-race: $(gotestsum) kubernetes-programs ## Run the short tests of member and controllers with the race detector; needs a C compiler
-	@$(envtest_assets) CGO_ENABLED=1 $(GOTEST) -race -exec "env CGO_ENABLED=0" -short -tags $(base_tags),envtest -timeout 30m \
+	@$(envtest_assets) CGO_ENABLED=1 GOEXPERIMENT=nosizespecializedmalloc \
+		$(GOTEST) -race -exec "env -u GOEXPERIMENT CGO_ENABLED=0" -short -tags $(base_tags),envtest -timeout 30m \
 		-gcflags=go.etcd.io/etcd/server/v3/embed=-race=false \
 		-skip '^Test(TimeShare|OrdinaryBatches|HonestWorkloads)$$|^TestRevokedWhileWaiting$$/^for_the_share$$' $(race_packages)
 
