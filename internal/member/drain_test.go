@@ -1,8 +1,10 @@
 package member
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
+	"fmt"
 	"net"
 	"strconv"
 	"strings"
@@ -11,6 +13,7 @@ import (
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
@@ -115,12 +118,23 @@ func TestDrainRefused(t *testing.T) {
 func TestManyWatches(t *testing.T) {
 	t.Parallel()
 	m := newSharedMember(t)
+
+	// Opened one by one, the watches would wait 2,000 times for the CPU that parallel tests occupy.
 	watches := make([]clientv3.WatchChan, 2000)
+	var opening errgroup.Group
+	opening.SetLimit(100)
 	for i := range watches {
-		ctx := metadata.AppendToOutgoingContext(m.ctx, "stream", strconv.Itoa(i)) // The client has a stream for each metadata.
-		watches[i] = m.blue.Watch(ctx, "/blue/k", clientv3.WithCreatedNotify())
-		<-watches[i]
+		opening.Go(func() error {
+			ctx := metadata.AppendToOutgoingContext(m.ctx, "stream", strconv.Itoa(i)) // The client has a stream for each metadata.
+			watches[i] = m.blue.Watch(ctx, "/blue/k", clientv3.WithCreatedNotify())
+			if r := <-watches[i]; !r.Created {
+				return fmt.Errorf("watch %d was not created: %w", i, cmp.Or(r.Err(), ctx.Err()))
+			}
+			return nil
+		})
 	}
+	must(t, opening.Wait())
+
 	requireEvent := func(value string) {
 		for i, watch := range watches {
 			if r := <-watch; len(r.Events) != 1 || string(r.Events[0].Kv.Value) != value {
