@@ -120,6 +120,7 @@ func testOneVolumeFromSnapshot(t *testing.T) {
 	dir := t.TempDir()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	before, pvc := c.waitForReady(), c.pvcs()[c.pvcName(1)]
+	node := c.waitForPod("demo-1", "is ready", checkPodReady).Spec.NodeName
 	resume := c.freezeMember("demo-1")
 	must(t, exec.Command("cp", "-a", c.volumeDir(1), filepath.Join(dir, "copy")).Run())
 	resume()
@@ -130,7 +131,7 @@ func testOneVolumeFromSnapshot(t *testing.T) {
 	c.unprotectPVC(pvc.Name)
 	c.remove(&pvc)
 	c.waitForDeletion(&pvc)
-	c.createLocalPVC(filepath.Join(dir, "copy"), pvc)
+	c.createLocalPVC(filepath.Join(dir, "copy"), pvc, node) // Elsewhere, its pod would take the node that holds another member's volume.
 	c.update(withHibernated(false))
 
 	after := c.waitFor("has replaced demo-1", func(o *v1alpha1.EtcdCluster) error {

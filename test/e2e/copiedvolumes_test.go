@@ -121,15 +121,20 @@ func (c *cluster) copyTo(dir string) (restore func(*namespace)) {
 }
 
 // createLocalPVC creates a PVC from the template, bound to a new PersistentVolume that is backed by a local directory.
-func (ns *namespace) createLocalPVC(dir string, template corev1.PersistentVolumeClaim) {
+// All nodes run on this machine, so any of them can use the volume, unless onlyOn names some.
+func (ns *namespace) createLocalPVC(dir string, template corev1.PersistentVolumeClaim, onlyOn ...string) {
 	ns.t.Helper()
+	nodes := corev1.NodeSelectorRequirement{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpExists}
+	if len(onlyOn) > 0 {
+		nodes.Operator, nodes.Values = corev1.NodeSelectorOpIn, onlyOn
+	}
+
 	volume := &corev1.PersistentVolume{Name: ns.name + "-" + template.Name}
 	volume.Spec.Capacity, volume.Spec.AccessModes = template.Status.Capacity, template.Spec.AccessModes
 	volume.Spec.StorageClassName = *template.Spec.StorageClassName
 	volume.Spec.Local = &corev1.LocalVolumeSource{Path: dir}
 	volume.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{
-		// All nodes run on this machine.
-		{MatchExpressions: []corev1.NodeSelectorRequirement{{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpExists}}},
+		{MatchExpressions: []corev1.NodeSelectorRequirement{nodes}},
 	}}}
 	volume.Spec.ClaimRef = &corev1.ObjectReference{Namespace: ns.name, Name: template.Name}
 	volume.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
