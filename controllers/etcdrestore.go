@@ -22,6 +22,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/message"
+	"github.com/quorate/quorate/internal/operator/backups/storecheck"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
@@ -29,8 +30,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/status"
 )
 
-// EtcdRestoreReconciler updates the status of EtcdRestores, and creates the Job of a dry run. EtcdClusterReconciler performs the
-// restore, so that a cluster is changed by one action at a time.
+// EtcdRestoreReconciler updates the status of EtcdRestores, marks a backup that one finds missing, and creates the Job of a dry run.
+// EtcdClusterReconciler performs the restore, so that a cluster is changed by one action at a time.
 type EtcdRestoreReconciler struct {
 	Operator
 	clusters *clusterStates
@@ -67,6 +68,9 @@ func (r *EtcdRestoreReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
+	if err := r.markBackup(ctx, restore); err != nil { // The plugin deletes its EtcdRestore as soon as the status shows a failure.
+		return ctrl.Result{}, err
+	}
 	if progress.Failed {
 		if confirmed, err := r.confirmFailure(ctx, restore, cluster); err != nil {
 			return ctrl.Result{}, err
@@ -75,6 +79,16 @@ func (r *EtcdRestoreReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 		}
 	}
 	return ctrl.Result{RequeueAfter: delay}, r.updateStatus(ctx, restore, cluster, progress)
+}
+
+// markBackup records on the EtcdBackup of a restore that its data is missing from the store, or is present again.
+func (r *EtcdRestoreReconciler) markBackup(ctx context.Context, restore *v1alpha1.EtcdRestore) error {
+	sighting, err := r.Observer.ObserveBackupSighting(ctx, restore)
+	d := storecheck.NextAfterSighting(sighting)
+	if d.Action == storecheck.None {
+		return err
+	}
+	return storecheck.SetAvailability(ctx, r.Actor, sighting.Backup, d)
 }
 
 // confirmFailure checks a permanent failure against the live EtcdCluster. An automatic recovery fails only once the

@@ -24,7 +24,7 @@ func ForBackup(
 	b *v1alpha1.EtcdBackup, o backupplan.Observation, d backupplan.Decision, operator string, jobCreatedAt, now metav1.Time,
 ) v1alpha1.EtcdBackupStatus {
 	s, printer := *b.Status.DeepCopy(), scope.NewBackupPrinter(b)
-	// The schedule sets this condition with a patch. It leaves status.diagnoses alone, because this controller could not remove its entries.
+	// Schedules and restores patch this condition. They leave status.diagnoses alone, because this controller could not remove their entries.
 	if c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionAvailable); c != nil && c.Status == metav1.ConditionFalse {
 		c.Message = printer.Print(storecheck.DescribeMissingData(b.Name))
 	}

@@ -42,7 +42,7 @@ func (p *Part) Act(ctx context.Context, a *act.Actor) (_ *scope.Event, err error
 	case Start:
 		err = p.startJob(ctx, a)
 	case Mark:
-		event.Related, err = p.Scope.BackupReference(d.Backup), setAvailability(ctx, a, p.Scope.Backups[d.Backup], d)
+		event.Related, err = p.Scope.BackupReference(d.Backup), SetAvailability(ctx, a, p.Scope.Backups[d.Backup], d)
 	case Record:
 		p.WasRecorded, p.Observation = true, p.Observation.AfterAction(d)
 	}
@@ -94,8 +94,8 @@ func expectedBackupNames(s *scope.Scope) []backupformat.Name {
 	return names
 }
 
-// setAvailability records in a backup's condition Available whether it exists in the store. It uses optimistic locking.
-func setAvailability(ctx context.Context, a *act.Actor, b *v1alpha1.EtcdBackup, d Decision) error {
+// SetAvailability records in a backup's condition Available whether it exists in the store. It uses optimistic locking.
+func SetAvailability(ctx context.Context, a *act.Actor, b *v1alpha1.EtcdBackup, d Decision) error {
 	marked := b.DeepCopy()
 	meta.SetStatusCondition(&marked.Status.Conditions, metav1.Condition{
 		Type: v1alpha1.ConditionAvailable, Status: status.ConditionStatus(d.Reason == reason.InStore), Reason: string(d.Reason),

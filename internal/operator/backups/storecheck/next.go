@@ -120,18 +120,26 @@ func (o Observation) markAvailability() Decision {
 	for _, b := range summary.ExcludeDeleting(o.Backups) {
 		switch {
 		case b.State == retention.Complete && slices.Contains(o.Job.Missing, b.Name):
-			return Decision{Action: Mark, Backup: b.Name, Reason: reason.MissingInStore, Message: DescribeMissingData(b.Name)}
+			return markMissing(b.Name)
 		case b.State == retention.Missing && slices.Contains(o.Job.Present, b.Name):
-			return Decision{Action: Mark, Backup: b.Name, Reason: reason.InStore,
-				Message: message.Newf("The data of EtcdBackup %q is in the store again. It counts as a backup.", b.Name)}
+			return markInStore(b.Name)
 		}
 	}
 	return Decision{}
 }
 
-// DescribeMissingData returns the message of the condition Available for an EtcdBackup that a check has not found.
+func markMissing(backup string) Decision {
+	return Decision{Action: Mark, Backup: backup, Reason: reason.MissingInStore, Message: DescribeMissingData(backup)}
+}
+
+func markInStore(backup string) Decision {
+	return Decision{Action: Mark, Backup: backup, Reason: reason.InStore,
+		Message: message.Newf("The data of EtcdBackup %q is in the store again. It counts as a backup.", backup)}
+}
+
+// DescribeMissingData returns the message of the condition Available for an EtcdBackup that a check or a restore has not found.
 func DescribeMissingData(backup string) message.Message {
 	return message.Newf("The data of EtcdBackup %q is missing in the store, so it no longer counts as a backup. It was deleted there, "+
-		"or the URL leads to another store now. The store is checked again within a week", backup).
+		"or the URL leads to another store now. It counts again once a restore or the weekly check of its schedule finds it", backup).
 		Advise(advice.CopyBackupBack, advice.DeleteBackupObject.With("backup", backup))
 }
