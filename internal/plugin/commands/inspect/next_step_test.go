@@ -182,6 +182,23 @@ func TestPendingRestoreIsShown(t *testing.T) {
 	}
 }
 
+// TestStalledRestoreIsNamed verifies that a restore which cannot begin is not announced as imminent.
+func TestStalledRestoreIsNamed(t *testing.T) {
+	t.Parallel()
+	c := plugintest.NewCluster("")
+	c.Status.ClusterID = "c1"
+	r := &v1alpha1.EtcdRestore{Name: "back", Spec: v1alpha1.EtcdRestoreSpec{ClusterName: c.Name, Source: v1alpha1.RestoreSourceBackup, ReplacesClusterID: "c1"}}
+	r.Status.Conditions = []metav1.Condition{
+		plugintest.NewCondition("Complete", "False", "RestoreFailed", "It has no data."), plugintest.NewCondition("Stalled", "True", "RestoreFailed", "It has no data."),
+	}
+
+	s := summarize(c)
+	s.addRelatedObjects(t.Context(), plugintest.NewSession(t, nil, c, r), c)
+	if want := `EtcdRestore "back" is stalled, and replaces the data if its cause ends. It has no data.`; s.PendingRestore != want {
+		t.Errorf("got %q, want %q", s.PendingRestore, want)
+	}
+}
+
 // TestProblemComesBeforeANote verifies that a note of a steady cluster is not its next step while it has a problem, and that no cause is rewritten.
 func TestProblemComesBeforeANote(t *testing.T) {
 	const cause = "The store says: kubectl delete ns b."

@@ -212,7 +212,11 @@ func (s *Summary) addRelatedObjects(ctx context.Context, sess *session.Session, 
 	s.BackupProgress, s.straySchedules = findBackupProgress(ctx, sess, c), listStraySchedules(ctx, sess, c.Name)
 	if r := findPendingRestore(ctx, sess, c); r != nil {
 		d := diagnosis.ForDisplay(r.Status.Conditions, r.Status.Diagnoses, v1alpha1.ConditionComplete)
-		s.PendingRestore = strings.TrimSpace(fmt.Sprintf("EtcdRestore %q is about to replace the data. %s", r.Name, d.Cause))
+		outlook := "is about to replace the data"
+		if meta.IsStatusConditionTrue(r.Status.Conditions, v1alpha1.ConditionStalled) {
+			outlook = "is stalled, and replaces the data if its cause ends"
+		}
+		s.PendingRestore = strings.TrimSpace(fmt.Sprintf("EtcdRestore %q %s. %s", r.Name, outlook, d.Cause))
 		s.restoreName, s.advice[d.Condition] = r.Name, d.Advice
 	}
 }
