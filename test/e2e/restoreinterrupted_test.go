@@ -40,7 +40,9 @@ func TestRestoreInterrupted(t *testing.T) {
 		ns := newNamespace(t)
 		c, keys, lastRevision := ns.createBackedUpCluster(ns.installOperator())
 		r := c.createRestore("first", "back")
-		c.killPodWhen("the Job's", client.MatchingLabels{batchv1.JobNameLabel: "back-send"}, func(*v1alpha1.EtcdCluster) bool { return true })
+		// The pod that has verified a small backup keeps it, to send it to the new members.
+		c.killPodWhen("the Job's", client.MatchingLabels{batchv1.JobNameLabel: "back-proof"},
+			func(o *v1alpha1.EtcdCluster) bool { return o.Status.Record.Restore != nil })
 		c.killPodWhen("the member's", client.MatchingLabels{v1alpha1.LabelCluster: c.name, "app.kubernetes.io/component": "member"},
 			func(o *v1alpha1.EtcdCluster) bool {
 				return o.Status.Record.Epoch == 2 && o.Status.Record.Bootstrap != nil
