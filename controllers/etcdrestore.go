@@ -84,11 +84,10 @@ func (r *EtcdRestoreReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 // markBackup records on the EtcdBackup of a restore that its data is missing from the store, or is present again.
 func (r *EtcdRestoreReconciler) markBackup(ctx context.Context, restore *v1alpha1.EtcdRestore) error {
 	sighting, err := r.Observer.ObserveBackupSighting(ctx, restore)
-	d := storecheck.NextAfterSighting(sighting)
-	if d.Action == storecheck.None {
+	if sighting == nil {
 		return err
 	}
-	return storecheck.SetAvailability(ctx, r.Actor, sighting.Backup, d)
+	return storecheck.RecordSighting(ctx, r.Actor, sighting)
 }
 
 // confirmFailure checks a permanent failure against the live EtcdCluster. An automatic recovery fails only once the

@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/backups/scope"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
+	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/internal/operator/status"
 )
@@ -42,7 +43,7 @@ func (p *Part) Act(ctx context.Context, a *act.Actor) (_ *scope.Event, err error
 	case Start:
 		err = p.startJob(ctx, a)
 	case Mark:
-		event.Related, err = p.Scope.BackupReference(d.Backup), SetAvailability(ctx, a, p.Scope.Backups[d.Backup], d)
+		event.Related, err = p.Scope.BackupReference(d.Backup), setAvailability(ctx, a, p.Scope.Backups[d.Backup], d)
 	case Record:
 		p.WasRecorded, p.Observation = true, p.Observation.AfterAction(d)
 	}
@@ -94,8 +95,22 @@ func expectedBackupNames(s *scope.Scope) []backupformat.Name {
 	return names
 }
 
-// SetAvailability records in a backup's condition Available whether it exists in the store. It uses optimistic locking.
-func SetAvailability(ctx context.Context, a *act.Actor, b *v1alpha1.EtcdBackup, d Decision) error {
+// RecordSighting marks an EtcdBackup whose data a restore has found missing, or present again.
+func RecordSighting(ctx context.Context, a *act.Actor, found *observe.BackupSighting) error {
+	b := found.Backup
+	s := sighting{backup: b.Name, inStore: found.InStore, startedAt: found.StartedAt, countsAsInStore: true, recordedAt: b.CreationTimestamp.Time}
+	if c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionAvailable); c != nil {
+		s.countsAsInStore, s.recordedAt = c.Status != metav1.ConditionFalse, c.LastTransitionTime.Time
+	}
+
+	if d := s.next(); d.Action == Mark {
+		return setAvailability(ctx, a, b, d)
+	}
+	return nil
+}
+
+// setAvailability records in a backup's condition Available whether it exists in the store. It uses optimistic locking.
+func setAvailability(ctx context.Context, a *act.Actor, b *v1alpha1.EtcdBackup, d Decision) error {
 	marked := b.DeepCopy()
 	meta.SetStatusCondition(&marked.Status.Conditions, metav1.Condition{
 		Type: v1alpha1.ConditionAvailable, Status: status.ConditionStatus(d.Reason == reason.InStore), Reason: string(d.Reason),

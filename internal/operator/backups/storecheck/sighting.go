@@ -1,29 +1,27 @@
 package storecheck
 
-import (
-	"k8s.io/apimachinery/pkg/api/meta"
+import "time"
 
-	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/observe"
-)
+// sighting compares what the Job of a restore has found with the recorded state of its EtcdBackup.
+type sighting struct {
+	backup string
+	// inStore is the finding of the Job, which was created at startedAt.
+	inStore   bool
+	startedAt time.Time
+	// countsAsInStore is the state that the EtcdBackup has had since recordedAt.
+	countsAsInStore bool
+	recordedAt      time.Time
+}
 
-// NextAfterSighting decides to mark an EtcdBackup whose recorded state contradicts what a restore has found. s may be nil.
-// A Job that is older than that state does not count: the data may have been copied back since, or the name reused.
-func NextAfterSighting(s *observe.BackupSighting) Decision {
-	if s == nil {
-		return Decision{}
-	}
-
-	conditions := s.Backup.Status.Conditions
-	recorded := meta.FindStatusCondition(conditions, v1alpha1.ConditionAvailable)
-	isOutdated := s.StartedAt.Before(s.Backup.CreationTimestamp.Time) || recorded != nil && s.StartedAt.Before(recorded.LastTransitionTime.Time)
-	countsAsInStore := !meta.IsStatusConditionFalse(conditions, v1alpha1.ConditionAvailable)
+// next decides to mark the backup if the finding contradicts its state. A Job that is older than that state does not count:
+// the data may have been copied back since, or the name reused.
+func (s sighting) next() Decision {
 	switch {
-	case isOutdated, s.InStore == countsAsInStore:
+	case s.startedAt.Before(s.recordedAt), s.inStore == s.countsAsInStore:
 		return Decision{}
-	case s.InStore:
-		return markInStore(s.Backup.Name)
+	case s.inStore:
+		return markInStore(s.backup)
 	default:
-		return markMissing(s.Backup.Name)
+		return markMissing(s.backup)
 	}
 }

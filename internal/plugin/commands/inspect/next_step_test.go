@@ -189,7 +189,8 @@ func TestStalledRestoreIsNamed(t *testing.T) {
 	c.Status.ClusterID = "c1"
 	r := &v1alpha1.EtcdRestore{Name: "back", Spec: v1alpha1.EtcdRestoreSpec{ClusterName: c.Name, Source: v1alpha1.RestoreSourceBackup, ReplacesClusterID: "c1"}}
 	r.Status.Conditions = []metav1.Condition{
-		plugintest.NewCondition("Complete", "False", "RestoreFailed", "It has no data."), plugintest.NewCondition("Stalled", "True", "RestoreFailed", "It has no data."),
+		plugintest.NewCondition("Complete", "False", "RestoreFailed", "It has no data."),
+		plugintest.NewCondition("Stalled", "True", "RestoreFailed", "It has no data."),
 	}
 
 	s := summarize(c)
