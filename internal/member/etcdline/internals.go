@@ -2,6 +2,7 @@ package etcdline
 
 import (
 	"expvar"
+	"reflect"
 
 	"go.etcd.io/etcd/server/v3/etcdserver"
 
@@ -31,4 +32,23 @@ func SetLogLimits(s *etcdserver.EtcdServer, snapshotEntries, catchUpEntries uint
 	s.Cfg.SnapshotCount = snapshotEntries
 	// etcd first compares this field with the applied index, and then subtracts it. A change in between must not cause an underflow.
 	s.Cfg.SnapshotCatchUpEntries = min(catchUpEntries, max(s.Cfg.SnapshotCatchUpEntries, s.AppliedIndex()))
+}
+
+func raftNodeOf(s *etcdserver.EtcdServer) reflect.Value {
+	return reflect.ValueOf(s).Elem().FieldByName("r")
+}
+
+// privatePointer returns the pointer in a private field of a struct, or nil if there is no such field that holds a *T.
+func privatePointer[T any](owner reflect.Value, name string) *T {
+	if owner.Kind() != reflect.Struct {
+		return nil
+	}
+	field := owner.FieldByName(name)
+	if field.Kind() == reflect.Interface {
+		field = field.Elem()
+	}
+	if !field.IsValid() || field.Type() != reflect.TypeFor[*T]() {
+		return nil
+	}
+	return (*T)(field.UnsafePointer())
 }

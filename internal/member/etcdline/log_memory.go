@@ -2,7 +2,6 @@ package etcdline
 
 import (
 	"math"
-	"reflect"
 	"slices"
 
 	"go.etcd.io/etcd/server/v3/etcdserver"
@@ -25,7 +24,7 @@ func MeasureLog(s *etcdserver.EtcdServer, tailBytes int64) (bytes int64, tailEnt
 // VisitLogBackward visits the data of the entries in memory, from the last one down to the one after index, until visit returns false.
 // These entries may be uncommitted. It visits none if etcd's internals have changed.
 func VisitLogBackward(s *etcdserver.EtcdServer, index uint64, visit func(data []byte) bool) {
-	log := findMemoryStorage(s)
+	log := privatePointer[memoryStorage](raftNodeOf(s), "raftStorage")
 	if log == nil {
 		return
 	}
@@ -44,16 +43,4 @@ func readEntriesAfter(log *memoryStorage, index uint64) (entries []raftEntry) {
 		entries, _ = log.Entries(first, last+1, math.MaxUint64) // fails only if the log was compacted meanwhile
 	}
 	return entries
-}
-
-func findMemoryStorage(s *etcdserver.EtcdServer) *memoryStorage {
-	node := reflect.ValueOf(s).Elem().FieldByName("r")
-	if node.Kind() != reflect.Struct {
-		return nil
-	}
-	field := node.FieldByName("raftStorage")
-	if !field.IsValid() || field.Type() != reflect.TypeFor[*memoryStorage]() {
-		return nil
-	}
-	return (*memoryStorage)(field.UnsafePointer())
 }

@@ -92,6 +92,7 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 		port.shutdown(0)
 		return nil, fmt.Errorf("start etcd: %w", err)
 	}
+	etcdline.OnPipelineDial(s.Server, detectVanishedPeer)
 	s.startTime, s.conns = time.Now(), clientconn.NewTable(s.admitWithoutCertificate, cgroup.MemoryLimit())
 	s.filter = filter.New(s.Server, filter.Config{
 		Member: s, TokenKey: tokenKey, TokenTTL: config.tokenTTL(), OwnFence: config.Fence,
