@@ -71,7 +71,9 @@ func startVanishingPeer(t *testing.T, p *pod, answersLast bool) (awaitVanished f
 	}
 	server := &http.Server{
 		Handler: http.HandlerFunc(handler), ReadHeaderTimeout: time.Hour,
-		ConnContext: func(ctx context.Context, conn net.Conn) context.Context { return context.WithValue(ctx, connKey{}, conn) },
+		ConnContext: func(ctx context.Context, conn net.Conn) context.Context {
+			return context.WithValue(ctx, connKey{}, conn)
+		},
 	}
 	go func() { _ = server.Serve(tls.NewListener(listener, p.cas.peer.clientTLS("peer", net.ParseIP(p.host)))) }()
 	t.Cleanup(func() { _ = server.Close() })
