@@ -121,6 +121,7 @@ func (r *EtcdBackupStoreReconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Watches(&v1alpha1.EtcdBackupSchedule{}, enqueueStores, builder.WithPredicates(specChanged())).
 		Watches(&v1alpha1.EtcdBackupSchedule{}, handler.EnqueueRequestsFromMapFunc(r.mapToStore), builder.WithPredicates(storeFailureChanged())).
 		Watches(&v1alpha1.EtcdBackup{}, coalesceInherited(enqueueStores), builder.WithPredicates(specChanged())).
+		Watches(&v1alpha1.EtcdBackup{}, handler.EnqueueRequestsFromMapFunc(mapToFailedStore)).
 		WithOptions(controllerOptions()).
 		Complete(newFairReconciler(r, r.CacheBudget, nil))
 }
@@ -130,6 +131,11 @@ func (r *EtcdBackupStoreReconciler) mapToStore(ctx context.Context, o client.Obj
 	s, c := o.(*v1alpha1.EtcdBackupSchedule), &v1alpha1.EtcdCluster{}
 	_ = r.Client.Get(ctx, client.ObjectKey{Namespace: s.Namespace, Name: s.Spec.ClusterName}, c) // The store is also polled.
 	return requestsForName(s, storeref.Name(s.Spec.StoreName, c))
+}
+
+// mapToFailedStore returns a request for the store that has made a backup fail, if there is one.
+func mapToFailedStore(_ context.Context, o client.Object) []reconcile.Request {
+	return requestsForName(o, objectcache.FailedStoreName(o.(*v1alpha1.EtcdBackup)))
 }
 
 // storeFailureChanged accepts the updates of a schedule in which its archiver begins or ceases to fail on the store.

@@ -69,6 +69,30 @@ func TestStoreIsCheckedAfterFailedScheduleCheck(t *testing.T) {
 	s.wantStoreReady(metav1.ConditionFalse, "BadCredentials")
 }
 
+// TestStoreIsCheckedAfterRefusedBackup verifies that a store does not stay Writable once it has refused a backup, and is checked only once for that.
+// A backup that fails for another cause starts no check.
+func TestStoreIsCheckedAfterRefusedBackup(t *testing.T) {
+	t.Parallel()
+	for cause, isChecked := range map[backupformat.Reason]bool{backupformat.AccessDenied: true, backupformat.NoQuorum: false} {
+		s := newBackupFixture(t, nil)
+		s.createStoreSecret()
+		s.passStoreCheck()
+		store := s.getStore()
+		store.Status.LastCheckTime = new(metav1.NewTime(store.Status.LastCheckTime.Add(-time.Hour)))
+		updateStatus(t, store)
+
+		s.settleBackup()
+		s.finishJob(resource.SaveJobName(s.backup.Name), false, backupformat.Result{Reason: cause, Message: "it has failed"})
+		s.settleBackup()
+		s.wantStoreReady(metav1.ConditionTrue, "Writable")
+		if isChecked {
+			finishJob(t, s.probeJobKey(), true, backupformat.Result{})
+			s.wantStoreReady(metav1.ConditionTrue, "Writable")
+		}
+		wantNotFound[batchv1.Job](t, s.probeJobKey())
+	}
+}
+
 // TestStoreReportsJobSettings verifies that even an unused store that is not ready has the image and the proxy, and no password.
 func TestStoreReportsJobSettings(t *testing.T) {
 	t.Parallel()

@@ -3,6 +3,7 @@
 package controllers
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -115,15 +117,19 @@ func (f *clusterFixture) probeJobKey() client.ObjectKey {
 	return keyIn(f.cluster, resource.StoreProbeJobName(mainStore))
 }
 
-// listWithStoreIndex lists from the API server, and emulates objectcache.NamingStore, which only the cache supports.
+// listWithStoreIndex lists from the API server, and emulates objectcache.NamingStore and FailedOnStore, which only the cache supports.
 func listWithStoreIndex(ctx context.Context, reader client.Reader, list client.ObjectList, options []client.ListOption) error {
-	applied, name := (&client.ListOptions{}).ApplyOptions(options), ""
-	if applied.FieldSelector != nil {
-		name, _ = applied.FieldSelector.RequiresExactMatch("storeName")
-	}
-	if name == "" {
+	applied := (&client.ListOptions{}).ApplyOptions(options)
+	selector := cmp.Or(applied.FieldSelector, fields.Everything())
+	var matches func(client.Object) bool
+	if name, isSelected := selector.RequiresExactMatch("storeName"); isSelected {
+		matches = func(o client.Object) bool { return slices.Contains(objectcache.StoreNames(o), name) }
+	} else if name, isSelected := selector.RequiresExactMatch("failedStore"); isSelected {
+		matches = func(o client.Object) bool { return objectcache.FailedStoreName(o.(*v1alpha1.EtcdBackup)) == name }
+	} else {
 		return reader.List(ctx, list, options...)
 	}
+
 	if err := reader.List(ctx, list, client.InNamespace(applied.Namespace)); err != nil {
 		return err
 	}
@@ -131,5 +137,5 @@ func listWithStoreIndex(ctx context.Context, reader client.Reader, list client.O
 	if err != nil {
 		return err
 	}
-	return meta.SetList(list, slices.DeleteFunc(items, func(o runtime.Object) bool { return !slices.Contains(objectcache.StoreNames(o.(client.Object)), name) }))
+	return meta.SetList(list, slices.DeleteFunc(items, func(o runtime.Object) bool { return !matches(o.(client.Object)) }))
 }

@@ -10,12 +10,15 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -35,6 +38,7 @@ const (
 	indexSlotPrefix  = "slotPrefix"
 	indexMislabelled = "mislabelled"
 	indexStoreName   = "storeName"
+	indexFailedStore = "failedStore"
 )
 
 // OfCluster selects the backups, schedules, restores or users of an EtcdCluster.
@@ -71,6 +75,20 @@ func Mislabelled() Hint { return Hint{indexMislabelled, "true"} }
 
 // NamingStore selects, in the cache only, the clusters, schedules, backups or restores whose own spec names an EtcdBackupStore.
 func NamingStore(name string) client.ListOption { return client.MatchingFields{indexStoreName: name} }
+
+// FailedOnStore selects, in the cache only, the backups that have failed because an EtcdBackupStore refused them or did not answer.
+func FailedOnStore(name string) client.ListOption {
+	return client.MatchingFields{indexFailedStore: name}
+}
+
+// FailedStoreName returns the EtcdBackupStore that has made a backup fail, or "".
+func FailedStoreName(b *v1alpha1.EtcdBackup) string {
+	failed := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionFailed)
+	if failed == nil || failed.Status != metav1.ConditionTrue || !backupformat.Reason(failed.Reason).IsStoreFailure() {
+		return ""
+	}
+	return b.Status.StoreName
+}
 
 // StoreNames returns the EtcdBackupStores that the spec of an object names.
 func StoreNames(o client.Object) (names []string) {
@@ -112,6 +130,7 @@ var Indexes = []Index{
 
 	byValue(&v1alpha1.EtcdBackup{}, fieldClusterName, func(b *v1alpha1.EtcdBackup) string { return b.Spec.ClusterName }),
 	byValue(&v1alpha1.EtcdBackup{}, fieldExternal, func(b *v1alpha1.EtcdBackup) string { return secretNameOf(b.Spec.External) }),
+	byValue(&v1alpha1.EtcdBackup{}, indexFailedStore, FailedStoreName),
 	byValue(&v1alpha1.EtcdBackup{}, indexSlotPrefix, func(b *v1alpha1.EtcdBackup) string { return timetable.PrefixOf(b.Name) }),
 
 	byValue(&v1alpha1.EtcdBackupSchedule{}, fieldClusterName, func(s *v1alpha1.EtcdBackupSchedule) string { return s.Spec.ClusterName }),

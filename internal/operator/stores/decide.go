@@ -112,11 +112,11 @@ func (o Observation) hasArchiverRecovered(ready metav1.Condition) bool {
 	return ready.Reason == string(reason.ArchiveWriteFailed) && o.ArchiverFailure.IsEmpty()
 }
 
-// isCheckDue reports whether a check with the same inputs is repeated: after it has failed, or after a schedule's later
-// check has. The store would otherwise stay Writable during an outage that its users report.
+// isCheckDue reports whether a check with the same inputs is repeated: after it has failed, or after a backup or a schedule's
+// check has failed later. The store would otherwise stay Writable during an outage that its users report.
 func (o Observation) isCheckDue(ready metav1.Condition, lastCheck, now time.Time) bool {
 	if ready.Status == metav1.ConditionTrue {
-		return o.ScheduleCheckFailedAt.After(lastCheck)
+		return o.UserFailedAt.After(lastCheck)
 	}
 	delay := min(max(lastCheck.Sub(ready.LastTransitionTime.Time), minRetryDelay), maxRetryDelay)
 	return !now.Before(lastCheck.Add(delay))

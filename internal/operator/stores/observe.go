@@ -6,6 +6,8 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
@@ -15,6 +17,8 @@ import (
 	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
+	"github.com/quorate/quorate/internal/operator/backups/summary"
+	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -30,8 +34,8 @@ type Observation struct {
 	Problem *state.Problem
 	// Inputs are those of a check that would start now. Without a user, they have no settings.
 	Inputs v1alpha1.InputHashes
-	// ScheduleCheckFailedAt is the start of the latest check of a schedule that has failed on this store, or zero.
-	ScheduleCheckFailedAt time.Time
+	// UserFailedAt is the start of the latest backup, or check of a schedule, that has failed on this store. It is zero if none has.
+	UserFailedAt time.Time
 	// ArchiverFailure is empty unless the archiver of a schedule cannot use this store.
 	ArchiverFailure message.Message
 	// Job is the Job of the check, or nil. JobState is its state.
@@ -52,7 +56,11 @@ func Observe(ctx context.Context, observer *observe.Observer, store *v1alpha1.Et
 	if err != nil {
 		return o, err
 	}
-	o.ScheduleCheckFailedAt, o.ArchiverFailure = findFailedScheduleCheck(schedules), findArchiverFailure(schedules)
+	refusedAt, err := findRefusedBackup(ctx, observer.Cached, store)
+	if err != nil {
+		return o, err
+	}
+	o.UserFailedAt, o.ArchiverFailure = summary.Later(refusedAt, findFailedScheduleCheck(schedules)), findArchiverFailure(schedules)
 	// A corrected Secret starts the next check, and the cache would hide it for minutes. An outage of many stores must not cause reads.
 	if ready := meta.FindStatusCondition(store.Status.Conditions, v1alpha1.ConditionReady); ready != nil && backupformat.Reason(ready.Reason).IsPermanent() {
 		observer.Secrets.Forget(client.ObjectKey{Namespace: store.Namespace, Name: store.Spec.SecretName})
@@ -79,6 +87,16 @@ func findFailedScheduleCheck(schedules []v1alpha1.EtcdBackupSchedule) (latest ti
 		}
 	}
 	return latest
+}
+
+// findRefusedBackup returns the start of the latest backup that has failed because of the store, or zero.
+func findRefusedBackup(ctx context.Context, cache client.Reader, store *v1alpha1.EtcdBackupStore) (latest time.Time, _ error) {
+	backups := &v1alpha1.EtcdBackupList{}
+	err := listShared(ctx, cache, store.Namespace, objectcache.FailedOnStore(store.Name), backups)
+	for _, b := range backups.Items {
+		latest = summary.Later(latest, ptr.Deref(b.Status.StartTime, metav1.Time{}).Time)
+	}
+	return latest, err
 }
 
 func findArchiverFailure(schedules []v1alpha1.EtcdBackupSchedule) message.Message {
