@@ -182,7 +182,7 @@ func TestPendingRestoreIsShown(t *testing.T) {
 	}
 }
 
-// TestStalledRestoreIsNamed verifies that a restore which cannot begin is not announced as imminent.
+// TestStalledRestoreIsNamed verifies that a restore which cannot begin is not announced as imminent, and requires action.
 func TestStalledRestoreIsNamed(t *testing.T) {
 	t.Parallel()
 	c := plugintest.NewCluster("")
@@ -197,6 +197,9 @@ func TestStalledRestoreIsNamed(t *testing.T) {
 	s.addRelatedObjects(t.Context(), plugintest.NewSession(t, nil, c, r), c)
 	if want := `EtcdRestore "back" is stalled, and replaces the data if its cause ends. It has no data.`; s.PendingRestore != want {
 		t.Errorf("got %q, want %q", s.PendingRestore, want)
+	}
+	if got, want := s.findRequiredAction().clause, c.Name+" has a stalled restore (back)"; got != want {
+		t.Errorf("the required action is %q, want %q", got, want)
 	}
 }
 

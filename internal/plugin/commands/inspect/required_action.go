@@ -28,6 +28,8 @@ func (s Summary) findRequiredAction() requiredAction {
 		return requiredAction{s.Namespace, s.Name + " is stalled"}
 	case s.hasLostQuorum:
 		return requiredAction{s.Namespace, s.Name + " has no quorum"}
+	case s.isRestoreStalled:
+		return requiredAction{s.Namespace, fmt.Sprintf("%s has a stalled restore (%s)", s.Name, s.restoreName)}
 	case isScheduled && areBackupsBroken(reason.Reason(s.BackupProblem), hasBackup):
 		return requiredAction{s.Namespace, describeBrokenBackups(s.Name, s.BackupProblem)}
 	default:

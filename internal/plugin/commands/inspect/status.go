@@ -31,7 +31,8 @@ namespace, the most urgent first, and then the backup stores and the backups of 
 NAME is external.SECRETNAME.
 
 The exit code is 3 if a cluster is stalled (action required), has no quorum, or its scheduled backups are not healthy.
-Backups do not count before the first one has ended, or with --watch.`,
+With NAME, it is also 3 if a restore is stalled. Backups do not count before the first one has ended. With --watch,
+neither backups nor a restore that has not begun count.`,
 		Example: `  kubectl quorate status -A
   kubectl quorate status demo
   kubectl quorate status demo -o json | jq -r '.advice[0].command'`,

@@ -22,6 +22,8 @@ func (s Summary) describeState() string {
 	switch {
 	case s.Stalled:
 		return "is stalled: action required"
+	case s.Ready && s.isRestoreStalled:
+		return "is Ready, but its restore is stalled"
 	case s.Ready && s.OldNamesProblem != "":
 		return "is Ready, but its old names are broken"
 	case s.Ready && s.BackupProblem != "":

@@ -102,6 +102,8 @@ type Summary struct {
 	advice      map[string][]v1alpha1.Advice
 	problems    map[string]bool
 	restoreName string
+	// isRestoreStalled is true if the pending restore cannot continue without the user.
+	isRestoreStalled bool
 	// straySchedules have no cluster, and may have been meant for this one.
 	straySchedules []BackupSummary
 	// isObserved is true if the status describes the current spec.
@@ -213,7 +215,7 @@ func (s *Summary) addRelatedObjects(ctx context.Context, sess *session.Session, 
 	if r := findPendingRestore(ctx, sess, c); r != nil {
 		d := diagnosis.ForDisplay(r.Status.Conditions, r.Status.Diagnoses, v1alpha1.ConditionComplete)
 		outlook := "is about to replace the data"
-		if meta.IsStatusConditionTrue(r.Status.Conditions, v1alpha1.ConditionStalled) {
+		if s.isRestoreStalled = meta.IsStatusConditionTrue(r.Status.Conditions, v1alpha1.ConditionStalled); s.isRestoreStalled {
 			outlook = "is stalled, and replaces the data if its cause ends"
 		}
 		s.PendingRestore = strings.TrimSpace(fmt.Sprintf("EtcdRestore %q %s. %s", r.Name, outlook, d.Cause))
