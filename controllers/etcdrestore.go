@@ -3,6 +3,7 @@ package controllers
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -30,7 +31,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/status"
 )
 
-// EtcdRestoreReconciler updates the status of EtcdRestores, marks a backup that one finds missing, and creates the Job of a dry run.
+// EtcdRestoreReconciler updates the status of EtcdRestores, marks a backup that one finds lost, and creates the Job of a dry run.
 // EtcdClusterReconciler performs the restore, so that a cluster is changed by one action at a time.
 type EtcdRestoreReconciler struct {
 	Operator
@@ -57,9 +58,7 @@ func (r *EtcdRestoreReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	case client.IgnoreNotFound(err) != nil:
 		return ctrl.Result{}, fmt.Errorf("read EtcdCluster %q: %w", restore.Spec.ClusterName, err)
 	case err != nil:
-		progress := decision.RestoreStatus{Reason: reason.ClusterNotFound,
-			Message: message.Newf("There is no EtcdCluster %q in this namespace", restore.Spec.ClusterName).
-				Advise(advice.StartFromBackup, advice.DeleteRestore.With("restore", restore.Name))}
+		progress := decision.RestoreStatus{Reason: reason.ClusterNotFound, Message: r.describeMissingCluster(ctx, restore)}
 		return ctrl.Result{RequeueAfter: steadyPollInterval}, r.updateStatus(ctx, restore, nil, progress) // The wait becomes Stalled after a grace period.
 	case !r.isResponsible(cluster, restore) || cluster.DeletionTimestamp != nil:
 		return ctrl.Result{}, nil
@@ -81,13 +80,21 @@ func (r *EtcdRestoreReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	return ctrl.Result{RequeueAfter: delay}, r.updateStatus(ctx, restore, cluster, progress)
 }
 
-// markBackup records on the EtcdBackup of a restore that its data is missing from the store, or is present again.
+func (r *EtcdRestoreReconciler) describeMissingCluster(ctx context.Context, restore *v1alpha1.EtcdRestore) message.Message {
+	typed := restore.Spec.ClusterName
+	intended := r.Observer.FindIntendedName(ctx, &v1alpha1.EtcdClusterList{}, restore.Namespace, typed)
+	correct := advice.CorrectRestore.With("restore", restore.Name, "rightCluster", intended, "backup", "", "store", "")
+	return message.New(message.Absence(v1alpha1.KindEtcdCluster, typed, intended),
+		cmp.Or(correct.If(intended != ""), advice.StartFromBackup), advice.DeleteRestore.With("restore", restore.Name))
+}
+
+// markBackup records on the EtcdBackup that a restore has read that its data is missing or damaged, or is present again.
 func (r *EtcdRestoreReconciler) markBackup(ctx context.Context, restore *v1alpha1.EtcdRestore) error {
-	sighting, err := r.Observer.ObserveBackupSighting(ctx, restore)
-	if sighting == nil {
-		return err
+	sightings, err := r.Observer.ObserveBackupSightings(ctx, restore)
+	for _, sighting := range sightings {
+		err = errors.Join(err, storecheck.RecordSighting(ctx, r.Actor, sighting))
 	}
-	return storecheck.RecordSighting(ctx, r.Actor, sighting)
+	return err
 }
 
 // confirmFailure checks a permanent failure against the live EtcdCluster. An automatic recovery fails only once the

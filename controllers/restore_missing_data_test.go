@@ -4,48 +4,124 @@ package controllers
 
 import (
 	"testing"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/diagnosis"
+	"github.com/quorate/quorate/internal/lib/message"
 	builders "github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/cure"
 )
 
-// TestRestoreFindsDataMissing verifies that a backup stops counting once a restore has found its data deleted, also without a schedule.
-// A store that does not answer shows nothing about the data.
-func TestRestoreFindsDataMissing(t *testing.T) {
+// requestRestore creates an EtcdRestore of the cluster's present timeline.
+func (f *clusterFixture) requestRestore(source v1alpha1.BackupSelector) *v1alpha1.EtcdRestore {
+	f.t.Helper()
+	restore := &v1alpha1.EtcdRestore{Namespace: f.cluster.Namespace, Name: "back", Spec: v1alpha1.EtcdRestoreSpec{
+		ClusterName: f.cluster.Name, ReplacesClusterID: clusterID.String(), Source: v1alpha1.RestoreSourceBackup, Backup: &source,
+	}}
+	create(f.t, restore)
+	return restore
+}
+
+// failVerification lets the Job of a restore fail, and returns the message of the restore.
+func (f *clusterFixture) failVerification(restore *v1alpha1.EtcdRestore, result backupformat.Result) message.Message {
+	f.t.Helper()
+	job := keyIn(f.cluster, builders.VerificationJobName(restore.Name))
+	f.settle(f.t, f.cluster)
+	finishJob(f.t, job, false, result)
+	m := f.restoreMessage(restore)
+	removeJob(f.t, getAs[batchv1.Job](f.t, job))
+	return m
+}
+
+func (f *clusterFixture) restoreMessage(restore *v1alpha1.EtcdRestore) message.Message {
+	f.t.Helper()
+	reconcileOnce(f.t, f.NewRestoreReconciler(), restore)
+	status := getAs[v1alpha1.EtcdRestore](f.t, client.ObjectKeyFromObject(restore)).Status
+	return diagnosis.Read(status.Conditions, status.Diagnoses, v1alpha1.ConditionComplete)
+}
+
+// wantVerification verifies that a Job reads a backup for the restore, and returns that backup's name in the store.
+func (f *clusterFixture) wantVerification(restore *v1alpha1.EtcdRestore) backupformat.Name {
+	f.t.Helper()
+	f.settle(f.t, f.cluster)
+	job := getAs[batchv1.Job](f.t, keyIn(f.cluster, builders.VerificationJobName(restore.Name)))
+	return backuppod.RequestOf(job).Selection.Name
+}
+
+func lostBackup(cause backupformat.Reason, b *v1alpha1.EtcdBackup) backupformat.Result {
+	return backupformat.Result{Reason: cause, Message: "it cannot be read", LostBackup: builders.BackupName(b)}
+}
+
+// TestRestoreFindsDataLost verifies that a backup stops counting once a restore has found its data deleted or damaged, also without a
+// schedule, and whether or not the restore names it. A failure that is not about its data shows nothing.
+func TestRestoreFindsDataLost(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		source v1alpha1.BackupSelector
+		cause  backupformat.Reason
+		want   reason.Reason
+	}{
+		"deleted, and named":      {v1alpha1.BackupSelector{BackupName: "nightly"}, backupformat.NoBackup, reason.MissingInStore},
+		"damaged, and the newest": {v1alpha1.BackupSelector{}, backupformat.Damaged, reason.DamagedInStore},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newBackupFixture(t, nil)
+			backup := s.completeBackup()
+			restore := s.requestRestore(c.source)
+
+			s.failVerification(restore, backupformat.Result{Reason: c.cause, Message: "a segment cannot be read"})
+			wantCondition(t, s.settle(t, s.cluster).Status.Conditions, v1alpha1.ConditionBackupHealthy, metav1.ConditionTrue, string(reason.BackupRecent))
+
+			s.failVerification(restore, lostBackup(c.cause, backup))
+			status := s.settle(t, s.cluster).Status
+			wantCondition(t, status.Conditions, v1alpha1.ConditionBackupHealthy, metav1.ConditionFalse, string(reason.BackupMissing), backup.Name)
+			wantCondition(t, s.settleBackup().Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue, string(c.want))
+			if counted := status.RecoveryPoint.Backup; counted != "" {
+				t.Errorf("the recovery point is still that of %q", counted)
+			}
+		})
+	}
+}
+
+// TestLossInCopyOfStoreDoesNotCount verifies that a backup stays healthy if only another store has lost its copy.
+func TestLossInCopyOfStoreDoesNotCount(t *testing.T) {
 	t.Parallel()
 	s := newBackupFixture(t, nil)
-	s.createStoreSecret()
-	s.settleBackup()
-	s.finishJob(builders.SaveJobName(s.backup.Name), true, successfulResult())
-	backup := s.settleBackup()
-	restore := &v1alpha1.EtcdRestore{Namespace: s.cluster.Namespace, Name: "back", Spec: v1alpha1.EtcdRestoreSpec{
-		ClusterName: s.cluster.Name, ReplacesClusterID: clusterID.String(),
-		Source: v1alpha1.RestoreSourceBackup, Backup: &v1alpha1.BackupSelector{BackupName: backup.Name},
-	}}
-	create(t, restore)
+	backup := s.completeBackup()
+	s.createStore("replica", "s3://replica")
 
-	job := keyIn(s.cluster, builders.VerificationJobName(restore.Name))
-	verifyWith := func(result backupformat.Result) *v1alpha1.EtcdCluster {
-		t.Helper()
-		s.settle(t, s.cluster)
-		finishJob(t, job, result.Reason == "", result)
-		reconcileOnce(t, s.NewRestoreReconciler(), restore)
-		removeJob(t, getAs[batchv1.Job](t, job))
-		return s.settle(t, s.cluster)
+	s.failVerification(s.requestRestore(v1alpha1.BackupSelector{StoreName: "replica"}), lostBackup(backupformat.Damaged, backup))
+	wantCondition(t, s.settle(t, s.cluster).Status.Conditions, v1alpha1.ConditionBackupHealthy, metav1.ConditionTrue, string(reason.BackupRecent))
+}
+
+// TestCheckDoesNotClearDamage verifies that a damaged backup does not count again because a check finds its objects, and that its
+// restore offers the backup before it.
+func TestCheckDoesNotClearDamage(t *testing.T) {
+	t.Parallel()
+	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Schedule = "0 0 29 2 *" })
+	earlier, damaged := s.getBackup(s.addBackup(time.Hour)), s.getBackup(s.addBackup(time.Minute))
+	restore := s.requestRestore(v1alpha1.BackupSelector{BackupName: damaged.Name})
+	other := cure.Follow(t, advice.RestoreEarlierBackup).Reached(s.failVerification(restore, lostBackup(backupformat.Damaged, damaged)))
+
+	s.startStoreCheck()
+	s.finishStoreCheck(backupformat.Result{})
+	s.settleSchedule()
+	s.wantBackupHealth(metav1.ConditionFalse, "BackupMissing", "is damaged in the store")
+
+	removeJob(t, getAs[batchv1.Job](t, keyIn(s.cluster, builders.VerificationJobName(restore.Name)))) // No garbage collector runs.
+	runCommand(t, other.Command())
+	if got := s.wantVerification(restore); got != builders.BackupName(earlier) {
+		t.Errorf("the new restore reads %s", got)
 	}
-
-	c := verifyWith(backupformat.Result{Reason: backupformat.Unreachable, Message: "nothing answers"})
-	wantCondition(t, c.Status.Conditions, v1alpha1.ConditionBackupHealthy, metav1.ConditionTrue, string(reason.BackupRecent))
-
-	c = verifyWith(backupformat.Result{Reason: backupformat.NoBackup, Message: "it has a manifest and no data"})
-	wantCondition(t, c.Status.Conditions, v1alpha1.ConditionBackupHealthy, metav1.ConditionFalse, string(reason.BackupMissing), backup.Name)
-	wantCondition(t, s.settleBackup().Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue, string(reason.MissingInStore))
-	if counted := c.Status.RecoveryPoint.Backup; counted != "" {
-		t.Errorf("the recovery point is still that of %q", counted)
-	}
+	other.Cured("")
 }

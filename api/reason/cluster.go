@@ -74,7 +74,7 @@ const (
 	// that has no such cluster. They may be its data from before a disaster.
 	OrphanedBackupsFound Reason = "OrphanedBackupsFound"
 	// BackupMissing: the EtcdBackup to restore does not exist, or is not complete. On BackupHealthy: the last
-	// verified backup is missing in the store.
+	// verified backup is missing in the store, or damaged.
 	BackupMissing Reason = "BackupMissing"
 	// Moving: the cluster takes over the data of another etcd. It accepts no writes until that etcd has stopped.
 	Moving Reason = "Moving"

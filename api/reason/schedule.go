@@ -57,7 +57,9 @@ const (
 	StoreCheckFailed Reason = "StoreCheckFailed"
 	// MissingInStore: the data of a backup is missing in the store. It no longer counts as a backup.
 	MissingInStore Reason = "MissingInStore"
-	// InStore: the data of a backup was missing, and is in the store again.
+	// DamagedInStore: a restore has found the data of a backup damaged. It no longer counts as a backup.
+	DamagedInStore Reason = "DamagedInStore"
+	// InStore: the data of a backup was missing or damaged, and is in the store again.
 	InStore Reason = "InStore"
 )
 

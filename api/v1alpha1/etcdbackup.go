@@ -366,7 +366,7 @@ const (
 	ConditionFailed = "Failed"
 	// ConditionDataDeleted: False: the data is being deleted, or cannot be deleted. The message has the details.
 	ConditionDataDeleted = "DataDeleted"
-	// ConditionAvailable: False: the data of a complete backup is missing in the store.
+	// ConditionAvailable: False: the data of a complete backup is missing in the store, or damaged.
 	ConditionAvailable = "Available"
 	// ConditionExempt: True: the store records that no retention deletes this backup. False: that record is being written or
 	// removed, or cannot be. Only on a scheduled backup whose label etcd.quorate.dev/schedule was removed.

@@ -54,7 +54,7 @@ func run(ctx context.Context, args []string, stderr io.Writer) int {
 	}
 	if o.result.PeakBytes = peakMemoryBytes(); err != nil {
 		o.result.Reason, o.result.Message, o.result.Advice = job.ReasonOf(err), err.Error(), backupformat.AdviceOf(err)
-		o.result.Histories, o.result.Choice = job.HistoriesOf(err), backupformat.ChoiceOf(err)
+		o.result.Histories, o.result.Choice, o.result.LostBackup = job.HistoriesOf(err), backupformat.ChoiceOf(err), job.LostBackupOf(err)
 	}
 	if o.Paths.Result != "" {
 		// Write in place instead of renaming, because the kubelet has mounted the file itself.

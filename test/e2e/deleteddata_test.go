@@ -13,8 +13,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestRestoreOfDeletedData verifies that a cluster without a schedule stops counting a backup whose data an EtcdRestore has not found,
-// and counts it again once a restore has read it.
+// TestRestoreOfDeletedData verifies that a cluster without a schedule stops counting a backup whose data an EtcdRestore has not found
+// or found damaged, and counts it again once a restore has read it.
 func TestRestoreOfDeletedData(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
@@ -34,7 +34,14 @@ func TestRestoreOfDeletedData(t *testing.T) {
 
 	back := s.createRestore(first.Name, "back")
 	s.waitForUnhealthy(reason.BackupMissing, first.Name)
-	assertContains(t, s.runPlugin("status", "demo"), "would lose all data")
+	back.waitForReason(reason.RestoreFailed, "no data")
+	assertContains(t, s.runPluginWithExitCode(3, "status", "demo"), "its restore is stalled", "would lose all data")
+
+	damaged := slices.Clone(data)
+	damaged[len(damaged)/2] ^= 1
+	must(t, s.server.client().Write(t.Context(), stored[0], damaged))
+	kubectl(t, "-n", s.namespace.name, "delete", "job", "back-proof")
+	s.waitForUnhealthy(reason.BackupMissing, "is damaged in the store")
 
 	must(t, s.server.client().Write(t.Context(), stored[0], data))
 	kubectl(t, "-n", s.namespace.name, "delete", "job", "back-proof")

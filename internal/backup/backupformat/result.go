@@ -29,6 +29,8 @@ type Result struct {
 	Histories *Point `json:"histories,omitempty"`
 	// Choice has the other values for Advice, or is nil.
 	Choice *Choice `json:"choice,omitempty"`
+	// LostBackup is set if the failure is that the manifest or the data of this backup is missing or damaged.
+	LostBackup Name `json:"lostBackup,omitempty"`
 
 	// Warning explains why a successful Check, Prune or Probe could not delete objects.
 	Warning string `json:"warning,omitempty"`

@@ -50,7 +50,7 @@ var nameableAdvice = []advice.Advice{
 	advice.SetS3Credentials, advice.SetStoreEndpoint, advice.SetStoreRegion, advice.SetStoreEncryption, advice.CorrectStoreSetting,
 	advice.GrantStoreAccess, advice.AllowStoreDeletion, advice.CheckStoreServer, advice.CheckStoreNetwork, advice.TrustStoreCA, advice.AuditStore,
 	advice.AddAgeIdentity, advice.TrustRotatedKey, advice.AllowUnprotected, advice.UseKeylessStore, advice.UsePlainSnapshot,
-	advice.ListBackups, advice.ChooseArchivedMoment, advice.BackUpTimeline, advice.CorrectExclude, advice.ExcludeFromRestore,
+	advice.CorrectStoreURL, advice.ListBackups, advice.ChooseArchivedMoment, advice.BackUpTimeline, advice.CorrectExclude, advice.ExcludeFromRestore,
 	advice.SelectOwnInstead, advice.UseMovedCluster, advice.SelectMovedCluster,
 	advice.SelectOwnNewest, advice.StartWithoutBackup, advice.ChangeVersion, advice.ExpandVolumes, advice.RepairNewVolume,
 	advice.SetSourceUser, advice.ListVotersOfSource, advice.SetVerifyWith, advice.DisarmSourceAlarm, advice.EndOtherMove,
@@ -116,6 +116,8 @@ func (a Advisor) adapt(entry advice.Advice, r backupformat.Request) advice.Advic
 		return cmp.Or(advice.ExcludeAtBootstrap.If(isBootstrap), entry)
 	case advice.SelectMovedCluster:
 		return cmp.Or(advice.RecoverMovedCluster.If(isBootstrap), entry)
+	case advice.CorrectStoreURL: // A PVC can be read without an EtcdBackupStore.
+		return entry.If(a.StoreName != "" || MountedPVCName(a.Job) == "")
 	case advice.StartWithoutBackup:
 		return entry.If(isBootstrap)
 	case advice.SetS3Credentials, advice.SetStoreEndpoint, advice.TrustStoreCA, advice.SetStoreEncryption:

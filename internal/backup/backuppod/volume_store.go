@@ -42,6 +42,11 @@ func WithStoreURL(job *batchv1.Job, message string) string {
 	return message
 }
 
+// StoreURLOf returns the URL of a Job's store as its EtcdBackupStore has it, without a final slash.
+func StoreURLOf(job *batchv1.Job) string {
+	return strings.TrimSuffix(WithStoreURL(job, RequestOf(job).Store.URL), "/")
+}
+
 // MountedPVCName returns the name of the PVC that a Job mounts as its store, or "".
 func MountedPVCName(job *batchv1.Job) string {
 	for _, v := range job.Spec.Template.Spec.Volumes {

@@ -116,6 +116,14 @@ func (r Reader) readToEnd(ctx context.Context, s selected) (FetchResult, error) 
 type SnapshotReader struct {
 	*stream.Reader
 	src io.Closer
+	// backup is empty for a plain file, and for the result of a merge.
+	backup backupformat.Name
+}
+
+// Read implements io.Reader.
+func (p *SnapshotReader) Read(b []byte) (int, error) {
+	n, err := p.Reader.Read(b)
+	return n, blameBackup(err, p.backup)
 }
 
 // Close closes the decoder and the underlying object.
@@ -152,7 +160,9 @@ func (r Reader) open(ctx context.Context, s selected) (_ *SnapshotReader, _ Fetc
 }
 
 // openBackup returns a reader for the plain snapshot of a trusted manifest.
-func openBackup(ctx context.Context, st Store, m backupformat.Manifest, identities stream.Identities) (*SnapshotReader, error) {
+func openBackup(ctx context.Context, st Store, m backupformat.Manifest, identities stream.Identities) (_ *SnapshotReader, err error) {
+	defer func() { err = blameBackup(err, m.Name) }()
+
 	src, object, err := st.Get(ctx, m.DataKey())
 	if store.ReasonOf(err) == backupformat.NotFound {
 		return nil, backupformat.NoBackup.Errorf("backup %s has a manifest and no data: %s", st.URL(string(m.Name)), deletedHint)
@@ -178,7 +188,7 @@ func openFile(ctx context.Context, st Store, key string) (*SnapshotReader, Fetch
 		_ = src.Close()
 		return nil, FetchResult{}, fmt.Errorf("open %s: %w", key, err)
 	}
-	return &SnapshotReader{reader, src}, FetchResult{Key: key}, nil
+	return &SnapshotReader{Reader: reader, src: src}, FetchResult{Key: key}, nil
 }
 
 // findManifest returns the manifest of the named backup, which meets the trust requirements. sha256 is the checksum that was
@@ -187,9 +197,9 @@ func (r Reader) findManifest(ctx context.Context, name backupformat.Name, sha256
 	m, err := ReadManifest(ctx, r.Store, name)
 	switch {
 	case sha256 != "" && ReasonOf(err) == backupformat.NoBackup: // The backup existed when its checksum was recorded.
-		return m, backupformat.NoBackup.Errorf("there is no backup %s: %s", r.Store.URL(string(name)), deletedHint)
+		return m, blameBackup(backupformat.NoBackup.Errorf("there is no backup %s: %s", r.Store.URL(string(name)), deletedHint), name)
 	case err != nil:
-		return m, err
+		return m, blameBackup(err, name)
 	case sha256 != "" && m.Plain.SHA256 != sha256:
 		return m, backupformat.NotTrusted.Errorf("%s is not the backup that was made: its database has SHA-256 %s, and %s was recorded",
 			r.Store.URL(string(name)), m.Plain.SHA256, sha256)

@@ -139,7 +139,7 @@ func newSnapshotReader(src io.ReadCloser, m backupformat.Manifest, ids stream.Id
 		_ = src.Close()
 		return nil, fmt.Errorf("open %s: %w", m.Name, err)
 	}
-	return &SnapshotReader{reader, src}, nil
+	return &SnapshotReader{reader, src, m.Name}, nil
 }
 
 // describe returns the description of a backup and its plan before they are read. Plain is that of the base.

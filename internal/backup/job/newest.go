@@ -35,7 +35,7 @@ func (r Reader) withSelected(ctx context.Context, selection backupformat.Selecti
 	if err != nil {
 		return fetched, err
 	}
-	if err = s.base.problem; err == nil {
+	if err = blameBackup(s.base.problem, s.base.Name); err == nil {
 		fetched, err = use(s)
 		if r.replaceDeletedBase(ctx, &s, s.base.Name, s.plan.point(), err) {
 			fetched, err = use(s)
@@ -200,5 +200,10 @@ func confirmEmpty(ctx context.Context, st Store, directory string) error {
 	case ReasonOf(err) != backupformat.NotFound:
 		return err
 	}
-	return backupformat.Advise(backupformat.NoBackup.Errorf("%s %w", st.URL(directory), ErrStoreEmpty), advice.ListBackups, advice.StartWithoutBackup)
+
+	empty := backupformat.NoBackup.Errorf("%s %w", st.URL(directory), ErrStoreEmpty)
+	if directories, err := st.ListDirectories(ctx, ""); err == nil && !slices.ContainsFunc(directories, namespaceDirPattern.MatchString) {
+		return backupformat.Advise(fmt.Errorf("%w, and the store has none of any other", empty), advice.CorrectStoreURL, advice.StartWithoutBackup)
+	}
+	return backupformat.Advise(empty, advice.ListBackups, advice.CorrectStoreURL, advice.StartWithoutBackup)
 }

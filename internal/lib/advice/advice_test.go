@@ -49,8 +49,9 @@ func TestCatalog(t *testing.T) {
 	patchPattern := regexp.MustCompile(`-p '([^']*)'`)
 	for _, entry := range Catalog() {
 		a := entry.In(demo)
+		withoutReplace := strings.ReplaceAll(a.Command, " replace --force", "") // There the flag means to delete and create, and nothing would ask.
 		for fault, isFound := range map[string]bool{
-			"skips a question":          regexp.MustCompile(` (--yes|-y|--force)\b`).MatchString(a.Command),
+			"skips a question":          regexp.MustCompile(` (--yes|-y|--force)\b`).MatchString(withoutReplace),
 			"lacks the API group":       changesWithoutGroup.MatchString(a.Command),
 			"has a command in its text": strings.Contains(a.Text, "kubectl ") || strings.Contains(a.Text, "`"),
 			"has a link in its text":    strings.Contains(a.Text, "https://"),

@@ -13,14 +13,15 @@ var (
 	CorrectStoreName = define("CorrectStoreName", "If the store's name is misspelled, set {fields} in {kind} {name}",
 		patch("{kind}."+group+" {name}", `spec.storeName="{store}"`, `spec.bootstrap.restore.storeName="{sourceStore}"`))
 	ApplyWithRightName = define("ApplyWithRightName",
-		"If {field} is misspelled, delete the {kind} and apply it again with the right name. That field is immutable")
+		"If the name is misspelled, set {fields} in {kind} {name}. That field is immutable, so the object must be deleted and created again",
+		replace("{kind}."+group+" {name}", `spec.clusterName="{rightCluster}"`, `spec.storeName="{store}"`))
 	RecreateStore = define("RecreateStore", "Create an EtcdBackupStore with the URL {url}, and with the former credentials and keys. "+
 		"An unfinished backup also needs the former name, {store}")
 	NameStore = define("NameStore", "Create a suitable EtcdBackupStore, and set {fields} in the EtcdCluster. "+
 		"That has no effect on a schedule or a backup with its own spec.storeName", patchCluster(`spec.storeName="{store}"`))
 	UseOnlyStore = define("UseOnlyStore", "To use the only suitable store of this namespace, set {fields} in the EtcdCluster. "+
 		"That has no effect on a schedule or a backup with its own spec.storeName", patchCluster(`spec.storeName="{store}"`))
-	CorrectStoreURL = define("CorrectStoreURL", "If the bucket's name is wrong, correct spec.url in your manifest, "+
+	CorrectStoreURL = define("CorrectStoreURL", "If the bucket's name or the prefix is wrong, correct spec.url in your manifest, "+
 		"and apply it as a new EtcdBackupStore {store}, because that field is immutable. Deleting the former object deletes no backup",
 		kubectl("delete etcdbackupstore."+group+" {store}"), kubectl("apply -f {manifest}"))
 	GiveCopyOwnStore = define("GiveCopyOwnStore", "Create another EtcdBackupStore, and set {fields} in the EtcdCluster. "+

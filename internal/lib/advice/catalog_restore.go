@@ -19,6 +19,11 @@ var (
 		kubectl("delete "+thatRestore), givesUp)
 	RenameRestore = define("RenameRestore", "Only if you want this restore now, apply it under another name than {restore}",
 		see("docs/restore.md#an-etcdrestore-runs-only-once"), deletes("the writes that the restored data lacks"))
+	CorrectRestore = define("CorrectRestore", "If the name is misspelled, set {fields} in a new EtcdRestore that replaces {restore}",
+		replace(thatRestore, `spec.clusterName="{rightCluster}"`, `spec.backup.backupName="{backup}"`, `spec.backup.storeName="{store}"`),
+		deletes("the writes that the restored data lacks"))
+	RestoreEarlierBackup = define("RestoreEarlierBackup", "To restore the backup before it, set {fields} in a new EtcdRestore that replaces {restore}",
+		replace(thatRestore, `spec.backup.backupName="{backup}"`), deletes("the writes since that earlier backup"))
 	ShowRestore         = define("ShowRestore", "The status of EtcdRestore {restore} says why, and what to do", kubectl("describe "+thatRestore))
 	BackUpWithoutQuorum = define("BackUpWithoutQuorum", "To save that data first, back up a member without a quorum", plugin("backup {cluster} --without-quorum"))
 	SkipRunningBackup   = define("SkipRunningBackup", "If you do not need EtcdBackup {backup}, delete it", kubectl("delete etcdbackup."+group+" {backup}"),

@@ -25,6 +25,8 @@ type entry struct {
 type step struct {
 	command string
 	fields  []string
+	// tail follows the patch.
+	tail string
 }
 
 // entries is complete once the package is initialized.
@@ -52,7 +54,7 @@ func define(name, text string, options ...func(*entry)) Advice {
 }
 
 func shell(command string, fields ...string) func(*entry) {
-	return func(e *entry) { e.steps = append(e.steps, step{command, fields}) }
+	return func(e *entry) { e.steps = append(e.steps, step{command: command, fields: fields}) }
 }
 
 func kubectl(arguments string) func(*entry) { return shell("kubectl -n {namespace} " + arguments) }
@@ -64,6 +66,14 @@ func plugin(arguments string) func(*entry) {
 // patch sets fields of an object such as "etcdrestore.etcd.quorate.dev {restore}". A field has the form `spec.path=JSON`.
 func patch(object string, fields ...string) func(*entry) {
 	return shell("kubectl -n {namespace} patch "+object+" --type merge -p", fields...)
+}
+
+// replace is patch for immutable fields: it deletes the object, and creates it with the new values.
+func replace(object string, fields ...string) func(*entry) {
+	return func(e *entry) {
+		patch(object, fields...)(e)
+		e.steps[len(e.steps)-1].tail = " --dry-run=client -o yaml | kubectl -n {namespace} replace --force -f -"
+	}
 }
 
 func patchCluster(fields ...string) func(*entry) { return patch(thisCluster, fields...) }
@@ -98,7 +108,7 @@ func (e *entry) render(values map[string]string) Advice {
 		if len(fields) > 0 {
 			s.command += " '" + formatPatch(fields) + "'"
 		}
-		commands = append(commands, s.command)
+		commands = append(commands, s.command+s.tail)
 		for _, field := range fields {
 			settings = append(settings, strings.ReplaceAll(strings.Replace(field, "=", " to ", 1), `"`, ""))
 		}

@@ -97,3 +97,12 @@ func add[T comparable](list []T, items ...T) []T {
 	}
 	return list
 }
+
+// Absence returns the sentence that an object does not exist, without its period. intended is a similar name that does, or empty.
+func Absence(kind, typed, intended string) string {
+	text := fmt.Sprintf("There is no %s %q in this namespace", kind, typed)
+	if intended != "" {
+		text += fmt.Sprintf(", but there is %q", intended)
+	}
+	return text
+}

@@ -26,7 +26,7 @@ func ForBackup(
 	s, printer := *b.Status.DeepCopy(), scope.NewBackupPrinter(b)
 	// Schedules and restores patch this condition. They leave status.diagnoses alone, because this controller could not remove their entries.
 	if c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionAvailable); c != nil && c.Status == metav1.ConditionFalse {
-		c.Message = printer.Print(storecheck.DescribeMissingData(b.Name))
+		c.Message = printer.Print(storecheck.DescribeAvailability(b.Name, reason.Reason(c.Reason)))
 	}
 	if !d.IsAboutDeletion() {
 		meta.RemoveStatusCondition(&s.Conditions, v1alpha1.ConditionDataDeleted)

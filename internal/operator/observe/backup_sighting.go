@@ -2,37 +2,62 @@ package observe
 
 import (
 	"context"
+	"fmt"
 	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan/state"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/operator/backups/backupplan"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// BackupSighting is what the Job of an EtcdRestore has learned about the data of the EtcdBackup that it names.
+// BackupSighting is what the Job of an EtcdRestore has learned about the data of an EtcdBackup.
 type BackupSighting struct {
 	Backup *v1alpha1.EtcdBackup
-	// InStore is true if the Job has read the data, and false if the store has answered that it lacks it.
-	InStore bool
+	// Finding is InStore if the Job has read all the data, and otherwise MissingInStore or DamagedInStore.
+	Finding reason.Reason
 	// StartedAt is when the Job was created.
 	StartedAt time.Time
 }
 
-// ObserveBackupSighting returns nil unless the restore names an EtcdBackup, and its Job has shown whether the data exists.
-func (o *Observer) ObserveBackupSighting(ctx context.Context, r *v1alpha1.EtcdRestore) (*BackupSighting, error) {
-	if r.Spec.Backup == nil || r.Spec.Backup.BackupName == "" {
+// ObserveBackupSightings returns the finding of a restore's Job for each EtcdBackup that stands for the data it has tried to read.
+func (o *Observer) ObserveBackupSightings(ctx context.Context, r *v1alpha1.EtcdRestore) (sightings []BackupSighting, _ error) {
+	job, err := o.observeVerificationJob(ctx, r)
+	if err != nil || job.live == nil {
+		return nil, err
+	}
+	name, finding := readFinding(job.Job, r.Spec.DryRun)
+	if name == "" {
 		return nil, nil
 	}
 
-	job, err := o.observeVerificationJob(ctx, r)
-	wasRead := job.State == state.JobSucceeded && !r.Spec.DryRun // A dry run does not read the data.
-	if err != nil || job.live == nil || !wasRead && !job.FailedWith(reason.NoBackup) {
-		return nil, err
+	backups := &v1alpha1.EtcdBackupList{}
+	if err := o.CacheReader().List(ctx, backups, client.InNamespace(r.Namespace), client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list EtcdBackups: %w", err)
 	}
+	storeURL := backuppod.StoreURLOf(job.live) // A copy of the store has backups with the same names.
+	for i := range backups.Items {
+		if b := &backups.Items[i]; RecordedOutcome(b) == backupplan.OutcomeComplete && b.Status.StoreURL == storeURL && resource.BackupName(b) == name {
+			sightings = append(sightings, BackupSighting{Backup: b.DeepCopy(), Finding: finding, StartedAt: job.live.CreationTimestamp.Time})
+		}
+	}
+	return sightings, nil
+}
 
-	backup := &v1alpha1.EtcdBackup{}
-	if found, err := GetIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackup, r.Namespace, r.Spec.Backup.BackupName, backup); !found {
-		return nil, err
+// readFinding returns the backup whose state a Job has shown, or "". The success of a dry run shows nothing, because it reads only a sample.
+func readFinding(job backupplan.Job, isDryRun bool) (backupformat.Name, reason.Reason) {
+	switch {
+	case job.FailedWith(reason.NoBackup):
+		return job.LostBackup, reason.MissingInStore
+	case job.FailedWith(reason.Damaged, reason.BrokenManifest):
+		return job.LostBackup, reason.DamagedInStore
+	case job.Result != nil && job.Result.Fetch.Manifest != nil && !isDryRun:
+		return job.Result.Fetch.Manifest.Name, reason.InStore
+	default:
+		return "", ""
 	}
-	return &BackupSighting{Backup: backup, InStore: wasRead, StartedAt: job.live.CreationTimestamp.Time}, nil
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -190,8 +191,7 @@ func (o *Observer) resolveBackup(ctx context.Context, req backupRequest, src *st
 				"A new EtcdBackup of that name does not help, because only the backup that was verified is restored", req.source.BackupName)}
 		return nil, nil
 	case !found:
-		src.MissingInput = &state.Problem{Reason: reason.BackupMissing, Advice: listBackups, Message: fmt.Sprintf(
-			"There is no EtcdBackup %q in this namespace (%s.backupName). %s when that EtcdBackup exists", req.source.BackupName, req.fieldPath, req.startPhrase)}
+		src.MissingInput = o.describeMissingBackup(ctx, req)
 		return nil, nil
 	case b.DeletionTimestamp != nil, b.Annotations[v1alpha1.AnnotationDeleteData] == backupplan.DeleteDataRequested && !IsDeletionDeferred(b):
 		src.MissingInput = &state.Problem{Reason: reason.BackupMissing, Advice: listBackups, Message: fmt.Sprintf("EtcdBackup %q is being deleted", b.Name)}
@@ -208,6 +208,18 @@ func (o *Observer) resolveBackup(ctx context.Context, req backupRequest, src *st
 		return nil, err
 	}
 	return new(resource.RestoreFromBackup(b, store.Spec, req.source, req.job)), nil
+}
+
+// describeMissingBackup is for a request whose EtcdBackup does not exist.
+func (o *Observer) describeMissingBackup(ctx context.Context, req backupRequest) *state.Problem {
+	typed := req.source.BackupName
+	intended := o.FindIntendedName(ctx, &v1alpha1.EtcdBackupList{}, req.cluster.Namespace, typed)
+	next := advice.ListEtcdBackups
+	if r, isRestore := req.requester.(*v1alpha1.EtcdRestore); isRestore && intended != "" {
+		next = advice.CorrectRestore.With("restore", r.Name, "rightCluster", "", "backup", intended, "store", "").Proven()
+	}
+	return &state.Problem{Reason: reason.BackupMissing, Advice: listAdvice(next), Message: fmt.Sprintf("%s (%s.backupName). %s when EtcdBackup %q exists",
+		message.Absence(v1alpha1.KindEtcdBackup, typed, intended), req.fieldPath, req.startPhrase, typed)}
 }
 
 // resolveInStore is resolveBackup for a request that names no EtcdBackup. It ignores the status of the store, because a pending or

@@ -117,7 +117,7 @@ func (o *Observer) AdviseOnFailure(ctx context.Context, job *batchv1.Job, failur
 	access, stores := backuppod.RequestOf(job).Store, &v1alpha1.EtcdBackupStoreList{}
 	_ = o.Cached.List(ctx, stores, client.InNamespace(job.Namespace), client.UnsafeDisableDeepCopy)
 	for _, s := range stores.Items { // A Job has the settings of its store, but not the name.
-		isSame := strings.TrimSuffix(s.Spec.URL, "/") == strings.TrimSuffix(backuppod.WithStoreURL(job, access.URL), "/") &&
+		isSame := strings.TrimSuffix(s.Spec.URL, "/") == backuppod.StoreURLOf(job) &&
 			s.Spec.SecretName == backuppod.SecretName(job) && s.Spec.Region == access.Region
 		if metav1.IsControlledBy(job, &s) {
 			advisor.StoreName = s.Name
@@ -149,6 +149,7 @@ func findLastFailure(job *batchv1.Job, pods []JobPod, deadlineExceeded bool) (la
 		if wasStopped := deadlineExceeded || pod.DeletionTimestamp != nil; last == nil || pod.Result.Reason != backupformat.Interrupted || !wasStopped {
 			last = &backupformat.Result{Reason: pod.Result.Reason, Message: backuppod.WithStoreURL(job, pod.Result.Message), Advice: pod.Result.Advice}
 			last.Histories, last.Choice, last.Fetch.LookAlikes = pod.Result.Histories, pod.Result.Choice, pod.Result.Fetch.LookAlikes
+			last.LostBackup = pod.Result.LostBackup
 		}
 	}
 	return last

@@ -3,14 +3,18 @@ package observe
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -34,7 +38,7 @@ func (o *Observer) observeVerification(
 	}
 	plain, manifest := ptr.Deref(result.Plain, backupformat.Content{}), result.Manifest
 	verification.State, verification.PodProblem, verification.Failure, verification.SizeBytes = job.State, job.PodProblem, job.Failure.Text, plain.Size
-	verification.Advice = job.Advice
+	verification.Advice = o.adviseOnVerification(ctx, r, job.Job, out.FromPlugin)
 	var verified *backupformat.FetchResult
 	if manifest != nil {
 		verified = result
@@ -58,6 +62,36 @@ func (o *Observer) observeVerification(
 		job.standInForSendJob(&out.BackupSource, from)
 	}
 	return nil
+}
+
+// adviseOnVerification adds another backup to the advice of a Job whose backup is lost. The plugin deletes its EtcdRestore, and has its own advice.
+func (o *Observer) adviseOnVerification(ctx context.Context, r *v1alpha1.EtcdRestore, job backupplan.Job, isFromPlugin bool) []advice.Advice {
+	if job.LostBackup == "" || isFromPlugin {
+		return job.Advice
+	}
+	return append(slices.Clip(job.Advice), o.adviseEarlierBackup(ctx, r))
+}
+
+// adviseEarlierBackup offers the last usable backup before the one that a restore names, of the same timeline. A later one could have
+// the changes that the restore should undo.
+func (o *Observer) adviseEarlierBackup(ctx context.Context, r *v1alpha1.EtcdRestore) advice.Advice {
+	backups := &v1alpha1.EtcdBackupList{}
+	_ = o.CacheReader().List(ctx, backups, client.InNamespace(r.Namespace), client.UnsafeDisableDeepCopy) // The result is only a hint.
+	i := slices.IndexFunc(backups.Items, func(b v1alpha1.EtcdBackup) bool { return b.Name == r.Spec.Backup.BackupName })
+	if i < 0 {
+		return advice.Advice{}
+	}
+
+	lost, best := backups.Items[i].Status, &v1alpha1.EtcdBackup{}
+	for i := range backups.Items {
+		b := &backups.Items[i]
+		isUsable := RecordedOutcome(b) == backupplan.OutcomeComplete && !meta.IsStatusConditionFalse(b.Status.Conditions, v1alpha1.ConditionAvailable)
+		isEarlier := b.Status.ClusterID == lost.ClusterID && b.Status.Revision <= lost.Revision && b.Name != r.Spec.Backup.BackupName
+		if isUsable && isEarlier && cmp.Or(cmp.Compare(b.Status.Revision, best.Status.Revision), cmp.Compare(b.Name, best.Name)) > 0 {
+			best = b
+		}
+	}
+	return advice.RestoreEarlierBackup.With("restore", r.Name, "backup", best.Name).Proven().If(best.Name != "")
 }
 
 // verificationJob is the latest Job that reads the backup of an EtcdRestore. It has succeeded once its first container has.

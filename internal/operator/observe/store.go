@@ -1,8 +1,10 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -12,6 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/advice"
+	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -30,13 +33,25 @@ func (o *Observer) GetStore(ctx context.Context, namespace, name string, ifMissp
 	}
 	store := &v1alpha1.EtcdBackupStore{}
 	if found, err := GetIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackupStore, namespace, name, store); !found || store.Spec.URL == "" { // A stub has no spec.
-		all := listAdvice(advice.CreateStore.With("store", name))
-		for _, correction := range ifMisspelled {
-			all = append(all, correction.Suggest("store", o.findOnlyStore(ctx, namespace, "")))
-		}
-		return nil, newStoreProblem(reason.StoreNotFound, fmt.Sprintf("There is no EtcdBackupStore %q in this namespace", name), all...), err
+		return nil, o.describeMissingStore(ctx, namespace, name, ifMisspelled), err
 	}
 	return store, nil, nil
+}
+
+// describeMissingStore advises to correct the name first if another store has a similar one.
+func (o *Observer) describeMissingStore(ctx context.Context, namespace, name string, ifMisspelled []advice.Advice) *state.Problem {
+	intended := o.FindIntendedName(ctx, &v1alpha1.EtcdBackupStoreList{}, namespace, name)
+	var corrections []advice.Advice
+	for _, correction := range ifMisspelled {
+		corrections = append(corrections, correction.Suggest("store", cmp.Or(intended, o.findOnlyStore(ctx, namespace, ""))))
+	}
+
+	create := listAdvice(advice.CreateStore.With("store", name))
+	all := slices.Concat(create, corrections)
+	if intended != "" {
+		all = slices.Concat(corrections, create)
+	}
+	return newStoreProblem(reason.StoreNotFound, message.Absence(v1alpha1.KindEtcdBackupStore, name, intended), all...)
 }
 
 // AdviseOnStoreName returns how to correct the name of a store. named is the name that owner has itself. If that is empty, the name is that of c.
@@ -50,9 +65,9 @@ func AdviseOnStoreName(owner client.Object, named string, c *v1alpha1.EtcdCluste
 	case *v1alpha1.EtcdBackupSchedule:
 		return advice.CorrectStoreName.With("kind", v1alpha1.KindEtcdBackupSchedule, "name", owner.GetName(), "sourceStore", "")
 	case *v1alpha1.EtcdBackup:
-		return advice.ApplyWithRightName.With("kind", v1alpha1.KindEtcdBackup, "field", "spec.storeName")
+		return advice.ApplyWithRightName.With("kind", v1alpha1.KindEtcdBackup, "name", owner.GetName(), "rightCluster", "")
 	default:
-		return advice.ApplyWithRightName.With("kind", v1alpha1.KindEtcdRestore, "field", "spec.backup.storeName")
+		return advice.CorrectRestore.With("restore", owner.GetName(), "rightCluster", "", "backup", "").Proven()
 	}
 }
 

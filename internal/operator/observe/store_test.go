@@ -118,8 +118,8 @@ func TestMisspelledNames(t *testing.T) {
 	for want, correction := range map[string]advice.Advice{
 		`demo --type merge -p '{"spec":{"storeName":"STORE"}}'`:           AdviseOnStoreName(&v1alpha1.EtcdBackup{}, "", c),
 		`{"spec":{"bootstrap":{"restore":{"storeName":"SOURCE_STORE"}}}}`: AdviseOnStoreName(c, "typo", c),
-		"spec.storeName is misspelled, delete the EtcdBackup":             AdviseOnStoreName(&v1alpha1.EtcdBackup{}, "typo", c),
-		"spec.backup.storeName is misspelled, delete the EtcdRestore":     AdviseOnStoreName(&v1alpha1.EtcdRestore{}, "typo", c),
+		`{"spec":{"storeName":"STORE"}}' --dry-run=client`:                AdviseOnStoreName(&v1alpha1.EtcdBackup{}, "typo", c),
+		`{"backup":{"storeName":"STORE"}}}' --dry-run=client`:             AdviseOnStoreName(&v1alpha1.EtcdRestore{}, "typo", c),
 	} {
 		if _, problem, err := o.GetStore(t.Context(), "prod", "typo", correction); err != nil || !strings.Contains(formatStoreProblem(problem), want) {
 			t.Errorf("got %s, want %s: %v", formatStoreProblem(problem), want, err)

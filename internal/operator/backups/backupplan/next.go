@@ -53,8 +53,8 @@ func (o Observation) planSave() Decision {
 	c := o.Cluster
 	switch {
 	case !c.Found:
-		return waitWithWarning(reason.ClusterNotFound, message.Newf("There is no EtcdCluster %q in this namespace", c.Name).
-			Advise(advice.ApplyWithRightName.With("kind", "EtcdBackup", "field", "spec.clusterName"), advice.CreateSourceCluster))
+		correct := advice.ApplyWithRightName.With("kind", "EtcdBackup", "name", o.Name, "store", "").Suggest("rightCluster", c.IntendedName)
+		return waitWithWarning(reason.ClusterNotFound, message.New(message.Absence("EtcdCluster", c.Name, c.IntendedName), correct, advice.CreateSourceCluster))
 	case o.ReplacedByRestore != "":
 		return fail(reason.DataReplaced, message.Newf("Nothing was saved, because EtcdRestore %q replaced the data of EtcdCluster %q while this backup waited. "+
 			"The earlier data is on the old PVCs for as long as that restore keeps them", o.ReplacedByRestore, c.Name).Advise(o.fill(advice.MakeNewBackup)))

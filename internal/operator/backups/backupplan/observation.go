@@ -109,6 +109,8 @@ const (
 // Cluster is the observed state of the cluster to back up.
 type Cluster struct {
 	Name string
+	// IntendedName is empty unless the EtcdCluster does not exist, and another has a similar name.
+	IntendedName string
 	// External is true for an etcd that Quorate does not run.
 	External bool
 	// Found is true if the EtcdCluster exists and is not being deleted.

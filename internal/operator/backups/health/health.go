@@ -173,7 +173,7 @@ func Of(backups []summary.Backup, sources []Source, cluster summary.Cluster, now
 		h.Message = message.Newf("EtcdBackup %q has failed", last.Name).Join(last.Failure).Note(describeLastVerified(verified))
 	case last.State == retention.Missing:
 		h.State, h.OverdueAt = Missing, time.Time{}
-		h.Message = message.Newf("The data of EtcdBackup %q is missing in the store. See its condition Available", last.Name).
+		h.Message = message.Newf("The data of EtcdBackup %q is %s in the store. See its condition Available", last.Name, describeLoss(last)).
 			Note(describeLastVerified(verified)).Advise(advice.MakeNewBackup.With("store", last.StoreName))
 	case !blocker.IsEmpty():
 		h.State, h.OverdueAt = Blocked, time.Time{}
@@ -192,6 +192,13 @@ func Of(backups []summary.Backup, sources []Source, cluster summary.Cluster, now
 		}
 	}
 	return h.withWarnings(sources).withFormerLineages(sources)
+}
+
+func describeLoss(b summary.Backup) string {
+	if b.Damaged {
+		return "damaged"
+	}
+	return "missing"
 }
 
 // withWarnings adds the problems of schedules that do not affect the newest backup.

@@ -42,9 +42,10 @@ func (o Observation) reportPause() Decision {
 		return Decision{Reason: reason.Suspended,
 			Message: message.New("spec.suspend is true, so no backup is made or deleted", advice.ResumeSchedule.With("schedule", o.Timing.Schedule))}
 	case summary.NoCluster:
+		intended := o.Cluster.IntendedName
+		correct := advice.ApplyWithRightName.With("kind", "EtcdBackupSchedule", "name", o.Timing.Schedule, "store", "").Suggest("rightCluster", intended)
 		return reportNotScheduled(reason.ClusterNotFound,
-			message.Newf("There is no EtcdCluster %q in this namespace, so no backup is made or deleted", cluster).
-				Advise(advice.ApplyWithRightName.With("kind", "EtcdBackupSchedule", "field", "spec.clusterName"), advice.CreateSourceCluster))
+			message.New(message.Absence("EtcdCluster", cluster, intended), correct, advice.CreateSourceCluster).Note("No backup is made or deleted"))
 	case summary.ClusterUnformed:
 		return reportNotScheduled(reason.ClusterNotReady, message.Newf("EtcdCluster %q is not formed yet. Backups are made once it is", cluster))
 	case summary.DataInDoubt:

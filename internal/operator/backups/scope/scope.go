@@ -84,8 +84,9 @@ func (sc *Scope) summarizeSchedule() {
 		Deleting: s.DeletionTimestamp != nil, Timing: TimingOf(s, slots), SpecError: specError, Created: s.CreationTimestamp.Time,
 		Cluster: summary.Cluster{
 			Name: c.Name, Found: c.Found, Formed: c.Formed, Hibernated: c.Hibernated, MovedAway: c.MovedAway, Fenced: c.Fenced, HasFinding: c.HasFinding,
-			Restored:    cluster != nil && cluster.Status.Record.Restore != nil,
-			IsUnchecked: cluster != nil && cluster.Status.Record.DataCheck != "" && !c.HasFinding,
+			IntendedName: c.IntendedName,
+			Restored:     cluster != nil && cluster.Status.Record.Restore != nil,
+			IsUnchecked:  cluster != nil && cluster.Status.Record.DataCheck != "" && !c.HasFinding,
 		},
 	}
 	if t := s.Status.LastScheduleTime; t != nil {

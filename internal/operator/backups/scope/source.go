@@ -40,6 +40,8 @@ func ObserveSource(ctx context.Context, o *observe.Observer, namespace, name, st
 		s := Source{Cluster: c, State: summarizeCluster(name, c)}
 		if c != nil {
 			s.UID = c.UID
+		} else {
+			s.State.IntendedName = o.FindIntendedName(ctx, &v1alpha1.EtcdClusterList{}, namespace, name)
 		}
 		return s, err
 	}

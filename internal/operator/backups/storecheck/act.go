@@ -95,12 +95,12 @@ func expectedBackupNames(s *scope.Scope) []backupformat.Name {
 	return names
 }
 
-// RecordSighting marks an EtcdBackup whose data a restore has found missing, or present again.
-func RecordSighting(ctx context.Context, a *act.Actor, found *observe.BackupSighting) error {
+// RecordSighting marks an EtcdBackup whose data a restore has found missing or damaged, or present again.
+func RecordSighting(ctx context.Context, a *act.Actor, found observe.BackupSighting) error {
 	b := found.Backup
-	s := sighting{backup: b.Name, inStore: found.InStore, startedAt: found.StartedAt, countsAsInStore: true, recordedAt: b.CreationTimestamp.Time}
+	s := sighting{backup: b.Name, found: found.Finding, startedAt: found.StartedAt, recorded: reason.InStore, recordedAt: b.CreationTimestamp.Time}
 	if c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionAvailable); c != nil {
-		s.countsAsInStore, s.recordedAt = c.Status != metav1.ConditionFalse, c.LastTransitionTime.Time
+		s.recorded, s.recordedAt = reason.Reason(c.Reason), c.LastTransitionTime.Time
 	}
 
 	if d := s.next(); d.Action == Mark {

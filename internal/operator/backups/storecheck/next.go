@@ -31,7 +31,7 @@ const (
 	None Action = ""
 	// Start creates the Job.
 	Start Action = "CheckStore"
-	// Mark records on an EtcdBackup that its data is missing from the store, or is present again.
+	// Mark records on an EtcdBackup that its data is missing or damaged, or is present again.
 	Mark Action = "Mark"
 	// Record writes the result of the Job to the status.
 	Record Action = "Record"
@@ -120,26 +120,30 @@ func (o Observation) markAvailability() Decision {
 	for _, b := range summary.ExcludeDeleting(o.Backups) {
 		switch {
 		case b.State == retention.Complete && slices.Contains(o.Job.Missing, b.Name):
-			return markMissing(b.Name)
-		case b.State == retention.Missing && slices.Contains(o.Job.Present, b.Name):
-			return markInStore(b.Name)
+			return mark(b.Name, reason.MissingInStore)
+		case b.State == retention.Missing && !b.Damaged && slices.Contains(o.Job.Present, b.Name): // A check does not read the data.
+			return mark(b.Name, reason.InStore)
 		}
 	}
 	return Decision{}
 }
 
-func markMissing(backup string) Decision {
-	return Decision{Action: Mark, Backup: backup, Reason: reason.MissingInStore, Message: DescribeMissingData(backup)}
+func mark(backup string, state reason.Reason) Decision {
+	return Decision{Action: Mark, Backup: backup, Reason: state, Message: DescribeAvailability(backup, state)}
 }
 
-func markInStore(backup string) Decision {
-	return Decision{Action: Mark, Backup: backup, Reason: reason.InStore,
-		Message: message.Newf("The data of EtcdBackup %q is in the store again. It counts as a backup.", backup)}
-}
-
-// DescribeMissingData returns the message of the condition Available for an EtcdBackup that a check or a restore has not found.
-func DescribeMissingData(backup string) message.Message {
-	return message.Newf("The data of EtcdBackup %q is missing in the store, so it no longer counts as a backup. It was deleted there, "+
-		"or the URL leads to another store now. It counts again once a restore or the weekly check of its schedule finds it", backup).
-		Advise(advice.CopyBackupBack, advice.DeleteBackupObject.With("backup", backup))
+// DescribeAvailability returns the message of the condition Available of an EtcdBackup for its reason.
+func DescribeAvailability(backup string, state reason.Reason) message.Message {
+	switch state {
+	case reason.InStore:
+		return message.Newf("The data of EtcdBackup %q is in the store again. It counts as a backup.", backup)
+	case reason.DamagedInStore:
+		return message.Newf("A restore has found the data of EtcdBackup %q damaged, so it no longer counts as a backup. "+
+			"It counts again once a restore has read it", backup).
+			Advise(advice.AuditStore, advice.DeleteBackupData.With("backup", backup).Proven())
+	default:
+		return message.Newf("The data of EtcdBackup %q is missing in the store, so it no longer counts as a backup. It was deleted there, "+
+			"or the URL leads to another store now. It counts again once a restore or the weekly check of its schedule finds it", backup).
+			Advise(advice.CopyBackupBack, advice.DeleteBackupObject.With("backup", backup))
+	}
 }

@@ -10,21 +10,27 @@ import (
 // TestSighting verifies that the newer of a restore's finding and a backup's recorded state wins.
 func TestSighting(t *testing.T) {
 	t.Parallel()
-	recorded := time.Date(2026, 11, 28, 3, 0, 0, 0, time.UTC)
-	earlier, later := recorded.Add(-time.Second), recorded.Add(time.Second)
+	const intact, missing, damaged = reason.InStore, reason.MissingInStore, reason.DamagedInStore
+	recordedAt := time.Date(2026, 11, 28, 3, 0, 0, 0, time.UTC)
+	earlier, later := recordedAt.Add(-time.Second), recordedAt.Add(time.Second)
 	for name, c := range map[string]struct {
-		sighting
-		want reason.Reason
+		recorded, found reason.Reason
+		startedAt       time.Time
+		want            reason.Reason
 	}{
-		"gone":                       {sighting{countsAsInStore: true, startedAt: later}, reason.MissingInStore},
-		"copied back":                {sighting{inStore: true, startedAt: later}, reason.InStore},
-		"never missed":               {sighting{inStore: true, countsAsInStore: true, startedAt: later}, ""},
-		"known to be gone":           {sighting{startedAt: later}, ""},
-		"gone before it came back":   {sighting{countsAsInStore: true, startedAt: earlier}, ""},
-		"read before it was deleted": {sighting{inStore: true, startedAt: earlier}, ""},
+		"gone":                       {intact, missing, later, missing},
+		"damaged":                    {intact, damaged, later, damaged},
+		"copied back":                {missing, intact, later, intact},
+		"copied back damaged":        {missing, damaged, later, damaged},
+		"repaired":                   {damaged, intact, later, intact},
+		"damaged, and then gone":     {damaged, missing, later, ""},
+		"never missed":               {intact, intact, later, ""},
+		"known to be gone":           {missing, missing, later, ""},
+		"gone before it came back":   {intact, missing, earlier, ""},
+		"read before it was deleted": {missing, intact, earlier, ""},
 	} {
-		c.recordedAt = recorded
-		if d := c.next(); d.Reason != c.want || (d.Action == Mark) != (c.want != "") {
+		d := sighting{found: c.found, startedAt: c.startedAt, recorded: c.recorded, recordedAt: recordedAt}.next()
+		if d.Reason != c.want || (d.Action == Mark) != (c.want != "") {
 			t.Errorf("%s: got %+v, want the reason %q", name, d, c.want)
 		}
 	}

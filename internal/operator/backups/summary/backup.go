@@ -31,6 +31,8 @@ type Backup struct {
 	Blocker message.Message
 	// Failure explains why the backup failed.
 	Failure message.Message
+	// Damaged is true if the state is Missing because a restore has found the data damaged.
+	Damaged bool
 	// Inherited is true if another EtcdBackup made the data, and Adopted if a user has allowed its deletion nevertheless.
 	Inherited, Adopted bool
 	// OtherLineage is true if the data may be that of another cluster with the same name.

@@ -90,6 +90,8 @@ type Problem struct {
 // Cluster is the observed state of the cluster to back up.
 type Cluster struct {
 	Name string
+	// IntendedName is empty unless the EtcdCluster does not exist, and another has a similar name.
+	IntendedName string
 	// Found is true if the EtcdCluster exists and is not being deleted.
 	Found bool
 	// Formed is true if the cluster has been bootstrapped.
