@@ -62,7 +62,7 @@ func lostBackup(cause backupformat.Reason, b *v1alpha1.EtcdBackup) backupformat.
 }
 
 // TestRestoreFindsDataLost verifies that a backup stops counting once a restore has found its data deleted or damaged, also without a
-// schedule, and whether or not the restore names it. A failure that is not about its data shows nothing.
+// schedule, and whether or not the restore names it. It counts again once a restore has read it. A failure that is not about its data shows nothing.
 func TestRestoreFindsDataLost(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -89,6 +89,12 @@ func TestRestoreFindsDataLost(t *testing.T) {
 			if counted := status.RecoveryPoint.Backup; counted != "" {
 				t.Errorf("the recovery point is still that of %q", counted)
 			}
+
+			read := fetchedResult()
+			read.Fetch.Manifest.Name = builders.BackupName(backup)
+			finishJob(t, keyIn(s.cluster, builders.VerificationJobName(restore.Name)), true, read)
+			s.restoreMessage(restore)
+			wantCondition(t, s.settleBackup().Status.Conditions, v1alpha1.ConditionAvailable, metav1.ConditionTrue, string(reason.InStore))
 		})
 	}
 }

@@ -59,7 +59,7 @@ func shrinkPod(pod *corev1.Pod) {
 // readContainers are the containers of Jobs whose arguments the operator reads. Those of a move name the volumes. The others name what
 // the Job's result is about.
 var readContainers = []string{
-	resource.ContainerSend, resource.ContainerStoreCheck, resource.ContainerPrune, resource.ContainerExempt, resource.ContainerConfirm,
+	resource.ContainerSend, resource.ContainerRead, resource.ContainerStoreCheck, resource.ContainerPrune, resource.ContainerExempt, resource.ContainerConfirm,
 }
 
 // shrinkJob keeps the PVC of the store, and the readContainers. After a failure, it keeps all volumes and containers, from which the advice is built.

@@ -19,6 +19,8 @@ import (
 const (
 	// ContainerSend is the name of the container that sends a snapshot to the members.
 	ContainerSend = "send"
+	// ContainerRead is the name of the container that verifies the backup of an EtcdRestore.
+	ContainerRead = "read"
 
 	componentRestore = "restore"
 	// RestoreDeadline is the time limit of a Job that reads a backup.
