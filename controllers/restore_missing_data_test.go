@@ -8,6 +8,7 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
@@ -130,4 +131,36 @@ func TestCheckDoesNotClearDamage(t *testing.T) {
 		t.Errorf("the new restore reads %s", got)
 	}
 	other.Cured("")
+}
+
+// TestLossStartsCheck verifies that a schedule checks its other backups once a restore has found one deleted, and that what this check
+// finds starts no further one.
+func TestLossStartsCheck(t *testing.T) {
+	t.Parallel()
+	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Schedule = "0 0 29 2 *" })
+	first := s.startStoreCheck()
+	s.finishStoreCheck(backupformat.Result{})
+	schedule := s.settleSchedule()
+	schedule.Status.LastStoreCheckTime = new(metav1.NewTime(first.CreationTimestamp.Add(-time.Hour)))
+	updateStatus(t, schedule)
+	earlier, newest := s.getBackup(s.addBackup(time.Hour)), s.getBackup(s.addBackup(time.Minute))
+	checkUID := func() types.UID {
+		s.settleSchedule()
+		return getAs[batchv1.Job](t, s.storeCheckJobKey()).UID
+	}
+	if checkUID() != first.UID {
+		t.Fatal("a check has started without a loss")
+	}
+
+	s.failVerification(s.requestRestore(v1alpha1.BackupSelector{BackupName: newest.Name}), lostBackup(backupformat.NoBackup, newest))
+	second := checkUID()
+	if second == first.UID {
+		t.Fatal("the loss has started no check")
+	}
+
+	s.finishStoreCheck(backupformat.Result{Check: backupformat.CheckResult{Missing: []int{0, 1}}})
+	if checkUID() != second {
+		t.Error("the check's own finding has started another")
+	}
+	wantCondition(t, s.getBackup(earlier.Name).Status.Conditions, v1alpha1.ConditionAvailable, metav1.ConditionFalse, string(reason.MissingInStore))
 }

@@ -1,6 +1,7 @@
 package storejob
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/util/duration"
+	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -173,11 +175,18 @@ func (s *Selected) checkUsable() error {
 	case s.Problem != "":
 		return fmt.Errorf("%s cannot be read (%s), so nothing was done. Choose another backup", s.location(), s.Problem)
 	case s.listed && missing != "" && !s.allowUnprotected:
+		keys := keySecretOf(s.Settings.Store)
 		return exit.Errorf(exit.Stalled, "the backup %s is %s, which EtcdBackupStore %s requires. If the keys were rotated or created again, "+
-			"add your saved copy with kubectl quorate backup-keys --merge. Otherwise it is older than the keys, or someone else has "+
-			"put it there. Nothing was done. If you know that it is yours, add --allow-unprotected", s.ShortName(), missing, s.Settings.Store.Name)
+			"add your saved copy with `kubectl quorate backup-keys %s --merge %s.yaml`. Otherwise it is older than the keys, or someone else has "+
+			"put it there. Nothing was done. If you know that it is yours, add --allow-unprotected", s.ShortName(), missing, s.Settings.Store.Name, keys, keys)
 	}
 	return nil
+}
+
+// keySecretOf returns the Secret with the keys that a store trusts.
+func keySecretOf(store *v1alpha1.EtcdBackupStore) string {
+	signing, encryption := ptr.Deref(store.Spec.Signing, v1alpha1.BackupSigning{}), ptr.Deref(store.Spec.Encryption, v1alpha1.BackupEncryption{})
+	return cmp.Or(signing.SecretName, encryption.SecretName, "SECRET")
 }
 
 // DescribeMissingProtection returns the protection that the store requires and the backup lacks, as in "not encrypted", or "".

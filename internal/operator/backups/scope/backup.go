@@ -38,7 +38,7 @@ func SummarizeBackup(b *v1alpha1.EtcdBackup, now time.Time) summary.Backup {
 	case backupplan.OutcomeComplete:
 		out.State, out.Verified, out.Cluster = retention.Complete, retention.Verification(b.Status.Verified), b.Status.ClusterID
 		if c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionAvailable); c != nil && c.Status == metav1.ConditionFalse {
-			out.State, out.Damaged = retention.Missing, c.Reason == string(reason.DamagedInStore)
+			out.State, out.LostAt, out.Damaged = retention.Missing, c.LastTransitionTime.Time, c.Reason == string(reason.DamagedInStore)
 		}
 	case backupplan.OutcomeFailed:
 		out.State, out.Failure = retention.Failed, diagnosis.Read(b.Status.Conditions, b.Status.Diagnoses, v1alpha1.ConditionFailed)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -43,7 +44,7 @@ func (p *Part) Act(ctx context.Context, a *act.Actor) (_ *scope.Event, err error
 	case Start:
 		err = p.startJob(ctx, a)
 	case Mark:
-		event.Related, err = p.Scope.BackupReference(d.Backup), setAvailability(ctx, a, p.Scope.Backups[d.Backup], d)
+		event.Related, err = p.Scope.BackupReference(d.Backup), setAvailability(ctx, a, p.Scope.Backups[d.Backup], d, p.Observation.Job.StartedAt)
 	case Record:
 		p.WasRecorded, p.Observation = true, p.Observation.AfterAction(d)
 	}
@@ -104,17 +105,18 @@ func RecordSighting(ctx context.Context, a *act.Actor, found observe.BackupSight
 	}
 
 	if d := s.next(); d.Action == Mark {
-		return setAvailability(ctx, a, b, d)
+		return setAvailability(ctx, a, b, d, found.StartedAt)
 	}
 	return nil
 }
 
 // setAvailability records in a backup's condition Available whether it exists in the store. It uses optimistic locking.
-func setAvailability(ctx context.Context, a *act.Actor, b *v1alpha1.EtcdBackup, d Decision) error {
+// The transition gets the start of the Job that has seen it, so that findings are ordered by one clock, that of the API server.
+func setAvailability(ctx context.Context, a *act.Actor, b *v1alpha1.EtcdBackup, d Decision, jobStart time.Time) error {
 	marked := b.DeepCopy()
 	meta.SetStatusCondition(&marked.Status.Conditions, metav1.Condition{
 		Type: v1alpha1.ConditionAvailable, Status: status.ConditionStatus(d.Reason == reason.InStore), Reason: string(d.Reason),
-		Message: scope.NewBackupPrinter(b).Print(d.Message), ObservedGeneration: b.Generation,
+		Message: scope.NewBackupPrinter(b).Print(d.Message), ObservedGeneration: b.Generation, LastTransitionTime: metav1.NewTime(jobStart),
 	})
 	if err := a.PatchStatus(ctx, b, marked); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("mark EtcdBackup %q: %w", b.Name, err)

@@ -97,7 +97,8 @@ func (o Observation) isStoreBusy(now time.Time) bool {
 }
 
 // isDue reports whether a check should start. A new cluster must learn of its predecessor's backups before
-// clients rely on its empty data. A backup that succeeds after a failed check shows that the store works again.
+// clients rely on its empty data. A backup that succeeds after a failed check shows that the store works again. If a restore has
+// found one backup lost, the others may be too.
 func (o Observation) isDue(now time.Time) bool {
 	interval := storeCheckInterval
 	if o.HasArchive {
@@ -112,7 +113,8 @@ func (o Observation) isDue(now time.Time) bool {
 
 	isOutdated := o.ScopeChanged || o.Job != nil && o.Job.Outdated
 	isRequested := o.LastRecordedStart.Before(o.Archive.CheckAfter)
-	return isOutdated || isRequested || !now.Before(summary.Later(o.Created, o.LastRecordedStart).Add(interval))
+	hasNewLoss := slices.ContainsFunc(o.Backups, func(b summary.Backup) bool { return b.LostAt.After(o.LastRecordedStart) })
+	return isOutdated || isRequested || hasNewLoss || !now.Before(summary.Later(o.Created, o.LastRecordedStart).Add(interval))
 }
 
 // markAvailability decides to mark the first backup whose recorded state contradicts the result of the Job, if there is one.

@@ -31,6 +31,8 @@ type Backup struct {
 	Blocker message.Message
 	// Failure explains why the backup failed.
 	Failure message.Message
+	// LostAt is the start of the Job that has found the data missing or damaged. It is zero unless the state is Missing.
+	LostAt time.Time
 	// Damaged is true if the state is Missing because a restore has found the data damaged.
 	Damaged bool
 	// Inherited is true if another EtcdBackup made the data, and Adopted if a user has allowed its deletion nevertheless.
