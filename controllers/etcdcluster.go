@@ -18,6 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/backups/storecheck"
 	"github.com/quorate/quorate/internal/operator/fair"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -75,6 +76,9 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 		return ctrl.Result{}, nil
 	}
 	result, err := r.executePlan(ctx, planned)
+	if err == nil {
+		err = storecheck.RecordSightings(ctx, r.Actor, planned.observed.BackupSightings)
+	}
 	return r.prioritize(planned, result), err
 }
 

@@ -3,7 +3,6 @@ package controllers
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -90,11 +89,8 @@ func (r *EtcdRestoreReconciler) describeMissingCluster(ctx context.Context, rest
 
 // markBackup records on the EtcdBackup that a restore has read that its data is missing or damaged, or is present again.
 func (r *EtcdRestoreReconciler) markBackup(ctx context.Context, restore *v1alpha1.EtcdRestore) error {
-	sightings, err := r.Observer.ObserveBackupSightings(ctx, restore)
-	for _, sighting := range sightings {
-		err = errors.Join(err, storecheck.RecordSighting(ctx, r.Actor, sighting))
-	}
-	return err
+	sightings, err := r.Observer.ObserveRestoreSightings(ctx, restore)
+	return cmp.Or(err, storecheck.RecordSightings(ctx, r.Actor, sightings))
 }
 
 // confirmFailure checks a permanent failure against the live EtcdCluster. An automatic recovery fails only once the

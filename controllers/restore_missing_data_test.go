@@ -7,6 +7,7 @@ import (
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -15,6 +16,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/message"
@@ -163,4 +165,23 @@ func TestLossStartsCheck(t *testing.T) {
 		t.Error("the check's own finding has started another")
 	}
 	wantCondition(t, s.getBackup(earlier.Name).Status.Conditions, v1alpha1.ConditionAvailable, metav1.ConditionFalse, string(reason.MissingInStore))
+}
+
+// TestBootstrapFindsDataLost verifies that the backup of another cluster stops counting once a new cluster has found it damaged.
+func TestBootstrapFindsDataLost(t *testing.T) {
+	t.Parallel()
+	f := newBootstrapFixture(t)
+	f.createStore(mainStore, bucketURL)
+	f.createStoreSecret()
+	backup := &v1alpha1.EtcdBackup{Namespace: f.cluster.Namespace, Name: "nightly", Spec: v1alpha1.EtcdBackupSpec{ClusterName: "original"}}
+	create(t, backup)
+	backup.Status.StoreName, backup.Status.StoreURL = mainStore, storeref.URL(f.getStore())
+	meta.SetStatusCondition(&backup.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionTrue, Reason: "Complete"})
+	updateStatus(t, backup)
+	f.settle(t, f.cluster)
+
+	finishJob(t, keyIn(f.cluster, builders.SendJobName(f.cluster)), false, lostBackup(backupformat.Damaged, backup))
+	f.settle(t, f.cluster)
+	get(t, client.ObjectKeyFromObject(backup), backup)
+	wantCondition(t, backup.Status.Conditions, v1alpha1.ConditionAvailable, metav1.ConditionFalse, string(reason.DamagedInStore))
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
@@ -15,7 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// BackupSighting is what the Job of an EtcdRestore has learned about the data of an EtcdBackup.
+// BackupSighting is what the Job of an EtcdRestore or of a bootstrap has learned about the data of an EtcdBackup.
 type BackupSighting struct {
 	Backup *v1alpha1.EtcdBackup
 	// Finding is InStore if the Job has read all the data, and otherwise MissingInStore or DamagedInStore.
@@ -24,25 +25,42 @@ type BackupSighting struct {
 	StartedAt time.Time
 }
 
-// ObserveBackupSightings returns the finding of a restore's Job for each EtcdBackup that stands for the data it has tried to read.
-func (o *Observer) ObserveBackupSightings(ctx context.Context, r *v1alpha1.EtcdRestore) (sightings []BackupSighting, _ error) {
+// ObserveRestoreSightings returns the finding of a restore's Job for each EtcdBackup that stands for the data it has tried to read.
+func (o *Observer) ObserveRestoreSightings(ctx context.Context, r *v1alpha1.EtcdRestore) ([]BackupSighting, error) {
 	job, err := o.observeVerificationJob(ctx, r)
-	if err != nil || job.live == nil {
+	if err != nil {
 		return nil, err
 	}
-	name, finding := readFinding(job.Job, r.Spec.DryRun)
-	if name == "" {
+	return o.listSightings(ctx, job.live, job.Job, r.Spec.DryRun)
+}
+
+// observeBootstrapSightings is ObserveRestoreSightings for a new cluster that starts from a backup. A drill reports its failure itself.
+func (o *Observer) observeBootstrapSightings(ctx context.Context, c *v1alpha1.EtcdCluster) ([]BackupSighting, error) {
+	if resource.DrillScheduleName(c) != "" {
+		return nil, nil
+	}
+
+	live, job, err := o.ObserveJob(ctx, c, resource.SendJobName(c))
+	if err != nil {
+		return nil, err
+	}
+	return o.listSightings(ctx, live, job, false)
+}
+
+func (o *Observer) listSightings(ctx context.Context, live *batchv1.Job, job backupplan.Job, isDryRun bool) (sightings []BackupSighting, _ error) {
+	name, finding := readFinding(job, isDryRun)
+	if live == nil || name == "" {
 		return nil, nil
 	}
 
 	backups := &v1alpha1.EtcdBackupList{}
-	if err := o.CacheReader().List(ctx, backups, client.InNamespace(r.Namespace), client.UnsafeDisableDeepCopy); err != nil {
+	if err := o.CacheReader().List(ctx, backups, client.InNamespace(live.Namespace), client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list EtcdBackups: %w", err)
 	}
-	storeURL := backuppod.StoreURLOf(job.live) // A copy of the store has backups with the same names.
+	storeURL := backuppod.StoreURLOf(live) // A copy of the store has backups with the same names.
 	for i := range backups.Items {
 		if b := &backups.Items[i]; RecordedOutcome(b) == backupplan.OutcomeComplete && b.Status.StoreURL == storeURL && resource.BackupName(b) == name {
-			sightings = append(sightings, BackupSighting{Backup: b.DeepCopy(), Finding: finding, StartedAt: job.live.CreationTimestamp.Time})
+			sightings = append(sightings, BackupSighting{Backup: b.DeepCopy(), Finding: finding, StartedAt: live.CreationTimestamp.Time})
 		}
 	}
 	return sightings, nil

@@ -37,6 +37,12 @@ func (o *Observer) observeBootstrapSource(ctx context.Context, c *v1alpha1.EtcdC
 		}
 		return nil
 	}
+	sightings, err := o.observeBootstrapSightings(ctx, c) // It reads the store's Secret, which observeSendJob must be the last to forget.
+	if err != nil {
+		return err
+	}
+	res.BackupSightings = sightings
+
 	spec := c.Spec.Bootstrap
 	src, from, err := o.observeBackupSource(ctx, c, backupRequest{c, c, *spec.Restore, spec.Job, "spec.bootstrap.restore", "The cluster begins"})
 	res.Observation.BackupSource, res.RestoreFrom = src, from

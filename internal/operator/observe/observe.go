@@ -110,6 +110,8 @@ type Result struct {
 	RestartRecord *v1alpha1.RestartRecord
 	// RestoreFrom is the location of the backup to restore. It is nil if there is none, or it cannot be resolved.
 	RestoreFrom *resource.RestoreFrom
+	// BackupSightings are the findings of the Job that bootstraps the cluster from a backup.
+	BackupSightings []BackupSighting
 	// Restore is the EtcdRestore behind Observation.RestoreRequest, or nil.
 	Restore *v1alpha1.EtcdRestore
 	// Secrets is the content of the cluster's Secrets. PKI describes the certificates that they should contain.

@@ -3,6 +3,7 @@ package storecheck
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -96,8 +97,15 @@ func expectedBackupNames(s *scope.Scope) []backupformat.Name {
 	return names
 }
 
-// RecordSighting marks an EtcdBackup whose data a restore has found missing or damaged, or present again.
-func RecordSighting(ctx context.Context, a *act.Actor, found observe.BackupSighting) error {
+// RecordSightings marks the EtcdBackups whose data a restore has found missing or damaged, or present again.
+func RecordSightings(ctx context.Context, a *act.Actor, sightings []observe.BackupSighting) (err error) {
+	for _, found := range sightings {
+		err = errors.Join(err, recordSighting(ctx, a, found))
+	}
+	return err
+}
+
+func recordSighting(ctx context.Context, a *act.Actor, found observe.BackupSighting) error {
 	b := found.Backup
 	s := sighting{backup: b.Name, found: found.Finding, startedAt: found.StartedAt, recorded: reason.InStore, recordedAt: b.CreationTimestamp.Time}
 	if c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionAvailable); c != nil {
