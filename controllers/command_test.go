@@ -94,7 +94,8 @@ func TestCommandsAreAccepted(t *testing.T) {
 	changePattern := regexp.MustCompile(`\b(?:patch|annotate)(?: --\S+)* etcd(cluster|restore)\.|"kind":"EtcdRestore"`)
 	count := 0
 	for _, entry := range advice.Catalog() {
-		if !changePattern.MatchString(entry.Command) {
+		// kubectl has no dry run for a replacement. TestMisspelledNameInRestore and TestCheckDoesNotClearDamage run those commands.
+		if !changePattern.MatchString(entry.Command) || strings.Contains(entry.Command, " replace --force ") {
 			continue
 		}
 		count++
