@@ -49,11 +49,11 @@ func TestOverview(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// askLeader asks etcd directly, without the explorer.
-	askLeader := func(candidates []*realetcd.Process) (leader *realetcd.Process, term uint64) {
+	// askLeader asks etcd directly, without the explorer. A new leader reports the former term until it has applied an entry of its own.
+	askLeader := func(candidates []*realetcd.Process, formerTerm uint64) (leader *realetcd.Process, term uint64) {
 		err := wait.PollUntilContextTimeout(t.Context(), 100*time.Millisecond, time.Minute, true, func(ctx context.Context) (bool, error) {
 			for _, m := range candidates {
-				if s, err := etcd.Status(ctx, m.ClientURL); err == nil && s.Leader == s.Header.MemberId {
+				if s, err := etcd.Status(ctx, m.ClientURL); err == nil && s.Leader == s.Header.MemberId && s.RaftTerm > formerTerm {
 					leader, term = m, s.RaftTerm
 				}
 			}
@@ -64,7 +64,7 @@ func TestOverview(t *testing.T) {
 		}
 		return leader, term
 	}
-	askLeader(members)
+	askLeader(members, 0)
 	writerCtx, stopWriter := context.WithCancel(t.Context())
 	defer stopWriter()
 	go wait.UntilWithContext(writerCtx, func(ctx context.Context) {
@@ -83,11 +83,11 @@ func TestOverview(t *testing.T) {
 	}
 	b.checkScreen("overview")
 
-	killed, _ := askLeader(members)
+	killed, formerTerm := askLeader(members, 0)
 	b.WaitUntil("the leader is marked", shownLeaderJS+" === "+chromium.Quote(killed.Name))
 	changes := chromium.Evaluate[int](b.Tab, chartValueJS("Leader changes"))
 	killed.Kill()
-	leader, term := askLeader(slices.DeleteFunc(slices.Clone(members), func(m *realetcd.Process) bool { return m == killed }))
+	leader, term := askLeader(slices.DeleteFunc(slices.Clone(members), func(m *realetcd.Process) bool { return m == killed }), formerTerm)
 	b.WaitForText(killed.Name+" does not answer", fmt.Sprintf("%s was elected leader in term %d", leader.Name, term))
 	b.WaitForText("Degraded", "2 of 3 voters healthy. None may")
 	b.WaitUntil("the new leader is marked", shownLeaderJS+" === "+chromium.Quote(leader.Name))

@@ -16,6 +16,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/quorate/quorate/internal/explorer"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
@@ -163,11 +164,20 @@ func (f *fixture) populateUsage() {
 		f.put(rewrittenKey, strings.Repeat("renewed\n", 8000))
 	}
 	must(f.Compact(f.Context(), f.put("compact_rev_key", ""), clientv3.WithCompactPhysical()))
+	f.awaitStorageVersion()
 	for range 3 { // Pages become free in a later transaction.
 		f.members[0].Server.Backend().ForceCommit()
 		must(f.Grant(f.Context(), 3600))
 	}
 	f.members[0].Server.Backend().ForceCommit()
+}
+
+// awaitStorageVersion waits for a write that etcd makes by itself some seconds after its start, and that changes the free space.
+func (f *fixture) awaitStorageVersion() {
+	isWritten := func(context.Context) (bool, error) { return f.members[0].Server.StorageVersion() != nil, nil }
+	if err := wait.PollUntilContextTimeout(f.Context(), 10*time.Millisecond, time.Minute, true, isWritten); err != nil {
+		f.Fatal(err)
+	}
 }
 
 // serveUsage runs an explorer for the targets "demo" and "team", and returns its link.
