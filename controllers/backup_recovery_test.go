@@ -234,7 +234,7 @@ func TestDrillUsesTheBootstrap(t *testing.T) {
 		c.Spec.Bootstrap.Restore.Exclude = []string{"b1"}
 	})
 	c := s.wantDrillStarted()
-	if r := c.Spec.Bootstrap.Restore; r.StoreName != mainStore || r.ClusterName != "demo" || len(r.Exclude) != 1 || resource.MayStartEmpty(c) {
+	if r := c.Spec.Bootstrap.Restore; r.StoreName != mainStore || r.ClusterName != "demo" || len(r.Exclude) != 1 || resource.NoBackupPolicy(c).AllowsEmptyStart() {
 		t.Errorf("the drill has the bootstrap %+v with %+v", c.Spec.Bootstrap, r)
 	}
 	s.etcd.SetHash(expectedHash)

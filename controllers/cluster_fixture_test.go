@@ -75,7 +75,9 @@ func (f *clusterFixture) addRunningMembers(replicas int) {
 	}
 	f.etcd = fake.New(clusterID, members...)
 	for n, m := range members {
-		f.addPVC(n, map[string]string{v1alpha1.AnnotationFormed: clusterID.String(), v1alpha1.AnnotationMember: m.ID.String()})
+		f.addPVC(n, map[string]string{
+			v1alpha1.AnnotationFormed: clusterID.String(), v1alpha1.AnnotationMember: m.ID.String(), v1alpha1.AnnotationBootstrapState: "{}",
+		})
 		f.addPod(n, runningReport(f.memberName(n), m.ID))
 	}
 }

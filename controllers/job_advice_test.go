@@ -266,7 +266,6 @@ func TestBootstrapJobAdvice(t *testing.T) {
 			func(r backupformat.Request) bool { return slices.Equal(r.Selection.Exclude, []string{"a1", "b1"}) }},
 		{cure.Follow(t, advice.SelectOwnNewest), advice.SelectOwnNewest,
 			func(r backupformat.Request) bool { return r.Selection.Cluster == "demo" && !r.Selection.HasMoment() }},
-		{cure.Follow(t, advice.StartWithoutBackup), advice.StartWithoutBackup, func(r backupformat.Request) bool { return r.Send.AllowEmpty }},
 		{cure.Follow(t, advice.BootstrapArchivedHistory), advice.BootstrapArchivedHistory, func(r backupformat.Request) bool { return r.Selection.HasMoment() }},
 		{cure.Follow(t, advice.SelectOwnNewest), advice.SelectOwnNewest, func(r backupformat.Request) bool { return !r.Selection.HasMoment() }},
 		{cure.Follow(t, advice.BootstrapOtherHistory), advice.BootstrapOtherHistory, func(r backupformat.Request) bool { return r.Selection.IsNamed() }},

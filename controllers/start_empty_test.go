@@ -9,6 +9,7 @@ import (
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -21,9 +22,10 @@ import (
 )
 
 // newLookAlikeFixture returns a new cluster whose Job has found no backup of it, but backups with its name in these namespaces.
-func newLookAlikeFixture(t *testing.T, namespaces ...string) (*clusterFixture, client.ObjectKey) {
+func newLookAlikeFixture(t *testing.T, policy v1alpha1.NoBackupPolicy, namespaces ...string) (*clusterFixture, client.ObjectKey) {
 	t.Helper()
 	f := newBootstrapFixture(t)
+	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap.IfNoBackup = policy })
 	f.createStore(mainStore, "volume://backups")
 	f.collectEvents()
 
@@ -40,8 +42,8 @@ func newLookAlikeFixture(t *testing.T, namespaces ...string) (*clusterFixture, c
 	return f, key
 }
 
-// wantEmptyStart checks that the cluster begins without a backup, and returns the Warning that says so.
-func (f *clusterFixture) wantEmptyStart() string {
+// wantEmptyStart checks that the cluster begins without a backup, and returns the Event of this type that says so.
+func (f *clusterFixture) wantEmptyStart(eventType string) string {
 	f.t.Helper()
 	f.reconcile(f.t, f.cluster)
 	if record := getCluster(f.t, f.cluster).Status.Record.Bootstrap; record == nil || record.Restore != nil {
@@ -52,9 +54,9 @@ func (f *clusterFixture) wantEmptyStart() string {
 	for queue := f.Recorder.(*events.FakeRecorder).Events; len(queue) > 0; {
 		recorded = append(recorded, <-queue)
 	}
-	i := slices.IndexFunc(recorded, func(e string) bool { return strings.HasPrefix(e, "Warning Forming") })
+	i := slices.IndexFunc(recorded, func(e string) bool { return strings.HasPrefix(e, eventType+" Forming") })
 	if i < 0 {
-		f.t.Fatalf("no Warning among %q", recorded)
+		f.t.Fatalf("no such Event among %q", recorded)
 	}
 	return recorded[i]
 }
@@ -63,7 +65,7 @@ func (f *clusterFixture) wantEmptyStart() string {
 func TestEmptyStartBesideOrphans(t *testing.T) {
 	t.Parallel()
 	tenant := createCluster(t, nil).Namespace
-	f, key := newLookAlikeFixture(t, "lost", tenant)
+	f, key := newLookAlikeFixture(t, v1alpha1.NoBackupStartEmpty, "lost", tenant)
 
 	f.wantStalled("OrphanedBackupsFound", "lost/demo")
 	m := f.readMessage(v1alpha1.ConditionStalled)
@@ -71,34 +73,50 @@ func TestEmptyStartBesideOrphans(t *testing.T) {
 		t.Fatalf("the cluster has started, or has the wrong message: %s", m)
 	}
 
-	startEmpty := cure.Follow(t, advice.StartEmptyBesideOrphans).Reached(m)
+	startEmpty := cure.Follow(t, advice.StartEmpty).Reached(m)
 	runCommand(t, startEmpty.Command())
 	f.settle(t, f.cluster)
 	if request := backuppod.RequestOf(getAs[batchv1.Job](t, key)); request.Send.FindLookAlikes || !request.Send.AllowEmpty {
 		t.Fatalf("the Job has the request %s", request.Encode())
 	}
 	finishJob(t, key, true, backupformat.Result{Fetch: backupformat.FetchResult{StoreEmpty: true}})
-	f.wantEmptyStart()
+	f.wantEmptyStart(corev1.EventTypeNormal)
 	startEmpty.Cured("")
 }
 
-// TestFailedRecoveryNamesOrphan verifies that a manifest without ifNoBackup gets the command for the former namespace first.
-func TestFailedRecoveryNamesOrphan(t *testing.T) {
+// TestConsentNamesTheObject verifies that only the UID of this very EtcdCluster allows an empty start, and only on a new answer of the store.
+func TestConsentNamesTheObject(t *testing.T) {
 	t.Parallel()
-	tenant, f := createCluster(t, nil).Namespace, newBootstrapFixture(t)
-	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap.IfNoBackup = "" })
-	f.createStore(mainStore, "volume://backups")
-	f.collectEvents()
+	f, key := newLookAlikeFixture(t, "")
+	f.wantStalled("NoBackupFound", "volume://backups/"+f.cluster.Namespace+"/demo")
+	answered := getAs[batchv1.Job](t, key)
 
-	key := keyIn(f.cluster, resource.SendJobName(f.cluster))
-	if request := backuppod.RequestOf(getAs[batchv1.Job](t, key)); !request.Send.FindLookAlikes || request.Send.AllowEmpty {
-		t.Fatalf("the Job has the request %s", request.Encode())
+	for _, copied := range []string{string(createCluster(t, nil).UID), "true", ""} {
+		f.updateCluster(func(c *v1alpha1.EtcdCluster) {
+			c.Annotations = map[string]string{v1alpha1.AnnotationStartEmpty: copied}
+		})
+		f.wantStalled("NoBackupFound", "does not name the UID")
 	}
-	result := backupformat.Result{Reason: backupformat.NoBackup, Message: "the store has no backup of the cluster", Advice: []string{advice.ListBackups.Name}}
-	result.Fetch.LookAlikes.Accepted = []backupformat.LookAlike{{Namespace: "lost", Cluster: "demo"}, {Namespace: tenant, Cluster: "demo"}}
-	finishJob(t, key, false, result)
 
-	f.wantStalled("RestoreFailed", "lost/demo")
+	m := f.readMessage(v1alpha1.ConditionStalled)
+	if m.Advice[0].Name != advice.CorrectStoreURL.Name || m.Advice[1].Name != advice.StartEmpty.Name {
+		t.Fatalf("the message is: %s", m)
+	}
+	runCommand(t, m.Advice[1].Command)
+	if record := f.settle(t, f.cluster).Status.Record.Bootstrap; record != nil || getAs[batchv1.Job](t, key).UID == answered.UID {
+		t.Fatalf("the store is not asked again; status.record.bootstrap is %+v", record)
+	}
+	finishJob(t, key, true, backupformat.Result{Fetch: backupformat.FetchResult{StoreEmpty: true}})
+	f.wantEmptyStart(corev1.EventTypeNormal)
+}
+
+// TestRecoveryNamesOrphan verifies that a manifest without ifNoBackup gets the command for the former namespace first.
+func TestRecoveryNamesOrphan(t *testing.T) {
+	t.Parallel()
+	tenant := createCluster(t, nil).Namespace
+	f, key := newLookAlikeFixture(t, "", "lost", tenant)
+
+	f.wantStalled("OrphanedBackupsFound", "lost/demo")
 	m := f.readMessage(v1alpha1.ConditionStalled)
 	if m.Advice[0].Name != advice.RecoverOrphans.Name || strings.Contains(m.String(), tenant) {
 		t.Fatalf("the message is: %s", m)
@@ -114,9 +132,9 @@ func TestFailedRecoveryNamesOrphan(t *testing.T) {
 func TestEmptyStartNamesNoTenant(t *testing.T) {
 	t.Parallel()
 	tenant := createCluster(t, nil).Namespace
-	f, _ := newLookAlikeFixture(t, tenant)
+	f, _ := newLookAlikeFixture(t, v1alpha1.NoBackupStartEmpty, tenant)
 
-	if warning := f.wantEmptyStart(); !strings.Contains(warning, "with this name in other namespaces") || strings.Contains(warning, tenant) {
+	if warning := f.wantEmptyStart(corev1.EventTypeWarning); !strings.Contains(warning, "with this name in other namespaces") || strings.Contains(warning, tenant) {
 		t.Errorf("the Event is %q", warning)
 	}
 }

@@ -155,6 +155,38 @@ func TestMarkVolumes(t *testing.T) {
 	wantMember("a2")
 }
 
+// TestBootstrapStateOfPVCs verifies that PVCs without the annotation get the state that the spec names, and that a member which
+// joins after a change of the spec gets that of the others.
+func TestBootstrapStateOfPVCs(t *testing.T) {
+	t.Parallel()
+	selectRevision := func(revision int64) func(*v1alpha1.EtcdCluster) {
+		return func(c *v1alpha1.EtcdCluster) {
+			c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{StoreName: mainStore, Revision: revision}}
+		}
+	}
+	f := newClusterFixture(t, 3, nil)
+	annotateAgain := func(ordinals ...int) {
+		t.Helper()
+		for _, n := range ordinals {
+			pvc := f.getPVC(n)
+			delete(pvc.Annotations, v1alpha1.AnnotationBootstrapState)
+			update(t, pvc)
+		}
+
+		wantCondition(t, f.settle(t, f.cluster).Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionTrue, "Steady")
+		for n := range 3 {
+			if got := f.getPVC(n).Annotations[v1alpha1.AnnotationBootstrapState]; got != "{revision: 7, storeName: main}" {
+				t.Errorf("PVC %d has the state %q", n, got)
+			}
+		}
+	}
+
+	f.updateCluster(selectRevision(7))
+	annotateAgain(0, 1, 2)
+	f.updateCluster(selectRevision(9))
+	annotateAgain(2)
+}
+
 // TestPrune verifies that only objects that the cluster owns and no longer needs are deleted, and never kinds that
 // store data.
 func TestPrune(t *testing.T) {

@@ -70,6 +70,9 @@ const (
 	// RestoreFailed: a backup cannot be restored: it is damaged, cannot be decrypted or read, competes with
 	// another timeline, or does not fit on the volumes. The current data was not changed.
 	RestoreFailed Reason = "RestoreFailed"
+	// NoBackupFound: a new cluster does not start, because its store has no backup of it. That is expected on the first day.
+	// After a disaster, it means that the store's URL or the cluster's name is wrong.
+	NoBackupFound Reason = "NoBackupFound"
 	// OrphanedBackupsFound: a new cluster does not start empty, because its store has backups with its name in a namespace
 	// that has no such cluster. They may be its data from before a disaster.
 	OrphanedBackupsFound Reason = "OrphanedBackupsFound"
@@ -114,6 +117,9 @@ const (
 	// Superseded: a later timeline has taken the place of the one on the volumes, after a failover, a move or a restore.
 	// The cluster serves no client, unless it was already serving when Quorate found that.
 	Superseded Reason = "Superseded"
+	// VolumesRetained: a new EtcdCluster has found the data of an earlier one on its PVCs, and spec.bootstrap.restore names a
+	// backup or a moment. The cluster serves no client until you choose between the two, unless its pods were already serving.
+	VolumesRetained Reason = "VolumesRetained"
 	// MarkingVolumes: the PVCs are being annotated with the cluster's ID, before clients are served. Or their owner is
 	// changed, as spec.storage.whenDeleted asks.
 	MarkingVolumes Reason = "MarkingVolumes"

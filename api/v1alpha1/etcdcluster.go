@@ -205,8 +205,8 @@ type Bootstrap struct {
 	// A Job delivers the data to the members before any of
 	// them starts. No member starts if the backup is corrupt, cannot be decrypted, or was
 	// written by a newer etcd. If the PVCs of an earlier cluster with this name still exist, their
-	// data is used and the backup is not restored. If the store has a later timeline of this cluster
-	// than the selected one, no member starts until you choose. Default: start empty.
+	// data is used. No client is served until you choose, if this field then names a backup or a moment that they were
+	// not restored from, or if the store has a later timeline than the selected one. Default: start empty.
 	// +optional
 	Restore *BackupSelector `json:"restore,omitempty"`
 
@@ -221,10 +221,10 @@ type Bootstrap struct {
 	// +optional
 	Job *JobTemplate `json:"job,omitempty"`
 
-	// What to do if the store answers that it has no backup of the cluster. With StartEmpty,
-	// the same manifest serves the first day and a disaster. It asks if the store has backups with this name
-	// whose cluster does not exist; StartEmptyWithoutAsking never asks. A store that is down, refuses access or
-	// does not exist never counts as empty. Default: Fail.
+	// What to do if the store answers that it has no backup of the cluster. With Fail, the cluster asks, and
+	// the annotation etcd.quorate.dev/start-empty starts it empty. StartEmpty asks only if the store has backups with this
+	// name whose cluster does not exist, and StartEmptyWithoutAsking never asks: both take a mistyped prefix for the first day.
+	// A store that is down, refuses access or does not exist never counts as empty. Default: Fail.
 	// +optional
 	IfNoBackup NoBackupPolicy `json:"ifNoBackup,omitempty"`
 
@@ -240,7 +240,7 @@ type Bootstrap struct {
 type NoBackupPolicy string
 
 const (
-	// NoBackupFail starts no member, and reports the cluster as Stalled.
+	// NoBackupFail reports the cluster as Stalled, and starts no member until AnnotationStartEmpty allows that.
 	NoBackupFail NoBackupPolicy = "Fail"
 	// NoBackupStartEmpty forms an empty cluster, unless the store has backups with its name in a namespace without such a cluster.
 	NoBackupStartEmpty NoBackupPolicy = "StartEmpty"
@@ -251,6 +251,11 @@ const (
 // AllowsEmptyStart reports whether a cluster with this policy may start without a backup.
 func (p NoBackupPolicy) AllowsEmptyStart() bool {
 	return p == NoBackupStartEmpty || p == NoBackupStartEmptyWithoutAsking
+}
+
+// HasConsentToStartEmpty reports whether AnnotationStartEmpty names this very object.
+func (c *EtcdCluster) HasConsentToStartEmpty() bool {
+	return c.UID != "" && c.Annotations[AnnotationStartEmpty] == string(c.UID)
 }
 
 // BackupSelector specifies the backup to restore. Without any field, that is the newest backup

@@ -38,6 +38,9 @@ const (
 	// AnnotationExclude is set by a user on an EtcdCluster whose spec cannot have bootstrap.restore.exclude. Its value is the IDs of
 	// timelines, separated by commas. They do not count as successors of the cluster.
 	AnnotationExclude = GroupName + "/exclude"
+	// AnnotationStartEmpty is set by a user on an EtcdCluster to let it start empty if its store has no backup of it. Its value is the
+	// UID of the EtcdCluster itself, so a copy in git or in a backup of the namespace has no effect.
+	AnnotationStartEmpty = GroupName + "/start-empty"
 	// AnnotationRotateCA is set by a user on an EtcdCluster to rotate its CAs. Each new value starts one rotation.
 	AnnotationRotateCA = GroupName + "/rotate-ca"
 	// AnnotationApprove is set by a user on an EtcdCluster to approve one restart of a supervised update. Its value is
@@ -89,6 +92,9 @@ const (
 	AnnotationMember = GroupName + "/member"
 	// AnnotationVersion on a PVC is the patch of etcd that Quorate chose, if spec.version names a line.
 	AnnotationVersion = GroupName + "/version"
+	// AnnotationBootstrapState on a PVC is the backup or moment that spec.bootstrap.restore named when the cluster formed on its
+	// present set of volumes, or "{}". A later EtcdCluster that names the same does not ask for another restore.
+	AnnotationBootstrapState = GroupName + "/bootstrap-state"
 	// AnnotationUsersManaged on a PVC is "true" if Quorate has ever managed the users of its cluster.
 	AnnotationUsersManaged = GroupName + "/users-managed"
 	// AnnotationJoining on a PVC is the ID of the learner that the volume was assigned to.

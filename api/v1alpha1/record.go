@@ -17,6 +17,11 @@ type ClusterRecord struct {
 	// +optional
 	Bootstrap *BootstrapRecord `json:"bootstrap,omitempty"`
 
+	// Whether this EtcdCluster has found data on retained volumes, although `spec.bootstrap.restore` names another
+	// state. It serves no client until that is restored in place, or removed from the spec.
+	// +optional
+	AwaitsDataChoice bool `json:"awaitsDataChoice,omitempty"`
+
 	// The most recently added learner: its ID and its volume.
 	// +optional
 	Joining *Joining `json:"joining,omitempty"`

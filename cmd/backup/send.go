@@ -108,20 +108,16 @@ func (o *operation) send(ctx context.Context, reader job.Reader) error {
 		return o.keptFile().Send(ctx, o.Selection.SHA256, targets)
 	}
 	fetched, err := reader.Send(ctx, o.Selection, targets)
-	if errors.Is(err, job.ErrStoreEmpty) {
-		return o.recordEmptyStore(ctx, reader, err)
+	if errors.Is(err, job.ErrStoreEmpty) && o.Send.AllowEmpty {
+		return o.recordEmptyStore(ctx, reader)
 	}
 	return o.recordFetched(reader.Store, fetched, err)
 }
 
-// recordEmptyStore reports that the store has no backup of the cluster. That is a success if the request allows it, and the search
-// for look-alikes does not fail.
-func (o *operation) recordEmptyStore(ctx context.Context, reader job.Reader, cause error) (err error) {
+// recordEmptyStore reports that the store has no backup of the cluster, unless the search for look-alikes fails.
+func (o *operation) recordEmptyStore(ctx context.Context, reader job.Reader) (err error) {
 	if o.Send.FindLookAlikes {
 		o.result.Fetch.LookAlikes, err = reader.FindLookAlikes(ctx, o.Selection)
-	}
-	if !o.Send.AllowEmpty {
-		return cause
 	}
 	o.result.Fetch.StoreEmpty = err == nil
 	return err

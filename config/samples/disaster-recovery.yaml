@@ -37,7 +37,6 @@ spec:
     whenDeleted: Delete # only for the exercise
   storeName: shop
   bootstrap:
-    ifNoBackup: StartEmpty
     restore: {}
 ---
 apiVersion: etcd.quorate.dev/v1alpha1

@@ -5,7 +5,8 @@
 # A topologySpreadConstraint of your own on kubernetes.io/hostname would replace it.
 #
 # The same file serves the first day and a disaster: without volumes, the cluster continues from its
-# newest backup. docs/production.md creates the two Secrets, and says where to keep them.
+# newest backup. If the store has none, the cluster asks before it starts empty.
+# docs/production.md creates the two Secrets, and says where to keep them.
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackupStore
 metadata:
@@ -28,13 +29,10 @@ spec:
     storageClassName: fast # replace with a StorageClass of your Kubernetes
   storeName: production
   bootstrap:
-    ifNoBackup: StartEmpty
     restore: {} # the newest backup in that store
+  auth: {mode: Enabled} # Each application gets an EtcdUser.
   etcd:
     quotaBackend: 8Gi
-    autoCompaction:
-      mode: Periodic
-      retention: 1h
   podTemplate:
     metadata:
       labels:

@@ -119,6 +119,24 @@ func TestClusterNotes(t *testing.T) {
 	}
 }
 
+// TestClusterNotesOnFirstDay verifies that the notes have the answer exactly for a cluster that may ask whether to start empty.
+func TestClusterNotesOnFirstDay(t *testing.T) {
+	chart := copyClusterChart(t, t.TempDir())
+	for cluster, asks := range map[string]bool{
+		"":                         false,
+		"bootstrap: {restore: {}}": true,
+		"bootstrap: {restore: {}, ifNoBackup: Fail}":       true,
+		"bootstrap: {restore: {}, ifNoBackup: StartEmpty}": false,
+		"bootstrap: {restore: {backupName: first}}":        false,
+	} {
+		values := "{storeVolume: {size: 1Gi}, cluster: {" + cluster + "}}"
+		notes := runHelm(t, values, "install", "demo", chart, "--dry-run=client", "--values=-")
+		if strings.Contains(notes, "etcd.quorate.dev/start-empty=") != asks {
+			t.Errorf("with the values %q:\n%s", values, notes)
+		}
+	}
+}
+
 func copyClusterChart(t *testing.T, dir string) string {
 	t.Helper()
 	if err := os.CopyFS(dir, os.DirFS("../../charts/etcd-cluster")); err != nil {

@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/freeport"
 )
@@ -40,8 +41,12 @@ func testArgoCDChart(t *testing.T) {
 	argo := startArgoCD(c.namespace, "label", "health.yaml")
 	must(t, os.CopyFS(argo.repository, os.DirFS(testEnv.repoPath("charts/etcd-cluster"))))
 	const helm = "helm: {valueFiles: [app.yaml]}"
-	values := readTestdata(t, "cluster-chart.yaml")
-	argo.sync(values, helm)
+	values := strings.Replace(readTestdata(t, "cluster-chart.yaml"), "ifNoBackup: StartEmpty, ", "", 1)
+
+	firstCommit := argo.commit(values, helm)
+	argo.waitForSync(firstCommit, "Degraded")
+	c.runPrinted(readMessage(c.waitForStalled(string(reason.NoBackupFound)), v1alpha1.ConditionStalled).Advice[1].Command)
+	argo.waitForSync(firstCommit, "Healthy")
 	must(t, checkReady(c.object()))
 	keys := c.writeKeysWith(c.waitForUser("app").dial(0), "app", 20)
 	(&backup{c.namespace, c.waitForFirstBackup(c.name)}).waitFor(v1alpha1.ConditionComplete)
@@ -51,6 +56,9 @@ func testArgoCDChart(t *testing.T) {
 	argo.sync(values, helm)
 	if c.waitForReady(); c.countRestarted(before) != 1 {
 		t.Error("the upgrade has not reached the member")
+	}
+	if !c.object().HasConsentToStartEmpty() {
+		t.Error("Argo CD has removed the first day's annotation")
 	}
 
 	argo.deleteApplication()
@@ -139,6 +147,12 @@ func (a *argoCD) git(args ...string) string {
 // sync commits content as app.yaml, and waits until the Application is synced to that commit and healthy.
 func (a *argoCD) sync(content, sourceOptions string) {
 	a.t.Helper()
+	a.waitForSync(a.commit(content, sourceOptions), "Healthy")
+}
+
+// commit commits content as app.yaml, points the Application at that commit, and returns its hash.
+func (a *argoCD) commit(content, sourceOptions string) string {
+	a.t.Helper()
 	must(a.t, os.WriteFile(filepath.Join(a.repository, "app.yaml"), []byte(content), 0o600))
 	a.git("add", ".")
 	a.git("commit", "--allow-empty", "--message=change")
@@ -152,14 +166,19 @@ spec:
   destination: {server: "https://kubernetes.default.svc", namespace: %s}
   syncPolicy: {automated: {prune: true, selfHeal: true}}
 `, a.repository, commit, sourceOptions, a.destination))
-	eventually(a.t, 2*longTimeout, "the Application is synced and healthy", func(ctx context.Context) error {
+	return commit
+}
+
+func (a *argoCD) waitForSync(commit, health string) {
+	a.t.Helper()
+	eventually(a.t, 2*longTimeout, "the Application is Synced and "+health, func(ctx context.Context) error {
 		app := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "argoproj.io/v1alpha1", "kind": "Application"}}
 		if err := testEnv.Get(ctx, a.key("demo"), app); err != nil {
 			return err
 		}
 		for path, want := range map[string]string{
 			"operationState.syncResult.revision": commit, "operationState.phase": "Succeeded",
-			"sync.revision": commit, "sync.status": "Synced", "health.status": "Healthy",
+			"sync.revision": commit, "sync.status": "Synced", "health.status": health,
 		} {
 			if got, _, _ := unstructured.NestedString(app.Object, strings.Split("status."+path, ".")...); got != want {
 				status, _ := yaml.Marshal(app.Object["status"])

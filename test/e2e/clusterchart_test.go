@@ -145,17 +145,13 @@ func installProductionChart(t *testing.T) (s *site, guide *docPage, dir string) 
 	t.Helper()
 	s, dir = newSite(t), t.TempDir()
 	s.name = "production"
-	example, err := os.ReadFile(testEnv.repoPath("charts/etcd-cluster/examples/production.yaml"))
-	must(t, err)
-	values := strings.NewReplacer(
-		"s3://my-bucket/etcd", s.server.url("etcd"), "s3-credentials", s.server.secretName(), "replicas: 5", "replicas: 1", "20Gi", "1Gi",
-		"storageClassName: fast", "", "8Gi", "256Mi", `cpu: "1"`, "cpu: 10m", "4Gi", "128Mi", "12Gi", "1Gi", "# users:", "users:", "#   ", "  ",
-	).Replace(string(example))
+	values := strings.NewReplacer("# users:", "users:", "#   ", "  ").Replace(s.shrinkProductionSample("charts/etcd-cluster/examples/production.yaml"))
 	must(t, os.WriteFile(filepath.Join(dir, "values.yaml"), []byte(values), 0o600))
 	must(t, os.Symlink(testEnv.repoPath("charts"), filepath.Join(dir, "charts")))
 
 	guide = s.loadDocPage("docs/production.md")
 	guide.runIn(dir, "kubectl quorate backup-keys backup-keys --export --to backup-keys.yaml\n"+guide.findBlock("helm upgrade --install production"))
+	answerFirstDay(guide)
 	return s, guide, dir
 }
 

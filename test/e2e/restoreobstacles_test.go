@@ -8,7 +8,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -22,8 +21,9 @@ func TestRestoreOntoOldVolumes(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())
-	source, oldCluster := ns.createReadyCluster("source", 1), ns.createReadyCluster("copy", 1, withWhenDeleted("Retain"))
-	sourceKeys, oldKeys := source.writeKeys("wanted", 10), oldCluster.writeKeys("old", 10)
+	source := ns.createReadyCluster("source", 1)
+	ns.createReadyCluster("copy", 1, withWhenDeleted("Retain")).writeKeys("old", 10)
+	sourceKeys := source.writeKeys("wanted", 10)
 	source.createBackup("first", pvcStore).waitForComplete()
 	kubectl(t, "-n", ns.name, "delete", "etcd", "copy", "--cascade=foreground")
 
@@ -34,11 +34,12 @@ func TestRestoreOntoOldVolumes(t *testing.T) {
 	assertContains(t, string(out), "PVCs of an earlier EtcdCluster copy", "-n "+ns.name+" pvc")
 
 	c := ns.createCluster("copy", 1, withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "first"}))
-	c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, string(reason.Steady), "its PVCs already had", "use an EtcdRestore")
-	oldKeys.verifyWith(c.client())
-	c.createRestore("first", "back").waitForComplete()
+	restore := cure.Follow(t, advice.RestoreNamedState).Reached(c.waitForDataQuestion())
+	c.runPrinted(restore.Command())
 	c.waitForReady()
 	sourceKeys.verifyWith(c.client())
+	(&keySet{c, "old", nil}).verify()
+	restore.Cured(reason.Steady)
 }
 
 // TestRestoreWithForeignCertificates verifies that a certificate from another CA is reissued before a restore. If the

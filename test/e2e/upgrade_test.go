@@ -32,7 +32,7 @@ func TestRestartTakesNewestPatch(t *testing.T) {
 	c := newNamespace(t).createReadyCluster("demo", 3, withVersion(previousPatchVersion))
 	before := c.identities()
 	c.update(withVersion("3.7"))
-	c.waitForEvent("MarkVersion", previousPatchVersion)
+	c.waitForEvent("UpdateMarks", previousPatchVersion)
 	leader := c.waitForReady().Status.Leader
 	c.assertUnchanged(before)
 	assertContains(t, c.runPlugin("status", "demo"), etcdVersion+" is available")

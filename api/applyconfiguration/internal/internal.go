@@ -450,6 +450,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: auth
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.AuthRecord
+    - name: awaitsDataChoice
+      type:
+        scalar: boolean
     - name: bootstrap
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BootstrapRecord

@@ -2,6 +2,7 @@
 # https://github.com/quorate/quorate/blob/main/docs/production.md
 #
 # The same values serve the first day and a disaster: without volumes, the cluster continues from its newest backup.
+# If the store has none, the cluster asks before it starts empty, so install without --wait on the first day.
 store:
   url: s3://my-bucket/etcd
   secretName: s3-credentials
@@ -15,13 +16,10 @@ cluster:
     size: 20Gi
     storageClassName: fast # replace with a StorageClass of your Kubernetes
   bootstrap:
-    ifNoBackup: StartEmpty
     restore: {} # the newest backup in the store
+  auth: {mode: Enabled} # Each application gets an entry in users.
   etcd:
     quotaBackend: 8Gi
-    autoCompaction:
-      mode: Periodic
-      retention: 1h
   podTemplate:
     metadata:
       labels:
@@ -47,7 +45,7 @@ schedule:
   drill: {interval: 168h} # Restore the newest backup into a temporary cluster, and compare it.
   archive: {keepFor: 7d} # Also store every write, so that any moment of the last week can be restored.
 
-# One entry for each application. Users turn authentication on.
+# One entry for each application.
 # users:
 #   orders:
 #     permissions: [{prefix: /orders/, access: ReadWrite}]

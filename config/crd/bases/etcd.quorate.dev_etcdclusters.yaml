@@ -167,10 +167,10 @@ spec:
                     type: object
                   ifNoBackup:
                     description: |-
-                      What to do if the store answers that it has no backup of the cluster. With StartEmpty,
-                      the same manifest serves the first day and a disaster. It asks if the store has backups with this name
-                      whose cluster does not exist; StartEmptyWithoutAsking never asks. A store that is down, refuses access or
-                      does not exist never counts as empty. Default: Fail.
+                      What to do if the store answers that it has no backup of the cluster. With Fail, the cluster asks, and
+                      the annotation etcd.quorate.dev/start-empty starts it empty. StartEmpty asks only if the store has backups with this
+                      name whose cluster does not exist, and StartEmptyWithoutAsking never asks: both take a mistyped prefix for the first day.
+                      A store that is down, refuses access or does not exist never counts as empty. Default: Fail.
                     enum:
                     - Fail
                     - StartEmpty
@@ -1036,8 +1036,8 @@ spec:
                       A Job delivers the data to the members before any of
                       them starts. No member starts if the backup is corrupt, cannot be decrypted, or was
                       written by a newer etcd. If the PVCs of an earlier cluster with this name still exist, their
-                      data is used and the backup is not restored. If the store has a later timeline of this cluster
-                      than the selected one, no member starts until you choose. Default: start empty.
+                      data is used. No client is served until you choose, if this field then names a backup or a moment that they were
+                      not restored from, or if the store has a later timeline than the selected one. Default: start empty.
                     properties:
                       allowUnprotected:
                         description: |-
@@ -4341,6 +4341,8 @@ spec:
                         maxLength: 32
                         type: string
                     type: object
+                  awaitsDataChoice:
+                    type: boolean
                   bootstrap:
                     properties:
                       discarding:

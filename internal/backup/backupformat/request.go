@@ -131,7 +131,7 @@ type Send struct {
 	Volumes map[string]string `json:"volumes"`
 	// AllowEmpty succeeds without sending if the store has no backup of the selected cluster.
 	AllowEmpty bool `json:"allowEmpty,omitempty"`
-	// FindLookAlikes fills FetchResult.LookAlikes for such a store, also without AllowEmpty.
+	// FindLookAlikes fills FetchResult.LookAlikes for such a store.
 	FindLookAlikes bool `json:"findLookAlikes,omitempty"`
 	// Fence is set for a move, which has no store. Send then streams the Source instead of the Selection: once as a rehearsal
 	// unless the Source has this fence already, and again once it has. It ends after a copy that contains the fence.

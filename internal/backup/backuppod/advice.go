@@ -52,7 +52,7 @@ var nameableAdvice = []advice.Advice{
 	advice.AddAgeIdentity, advice.TrustRotatedKey, advice.AllowUnprotected, advice.UseKeylessStore, advice.UsePlainSnapshot,
 	advice.CorrectStoreURL, advice.ListBackups, advice.ChooseArchivedMoment, advice.BackUpTimeline, advice.CorrectExclude, advice.ExcludeFromRestore,
 	advice.SelectOwnInstead, advice.UseMovedCluster, advice.SelectMovedCluster,
-	advice.SelectOwnNewest, advice.StartWithoutBackup, advice.ChangeVersion, advice.ExpandVolumes, advice.RepairNewVolume,
+	advice.SelectOwnNewest, advice.ChangeVersion, advice.ExpandVolumes, advice.RepairNewVolume,
 	advice.SetSourceUser, advice.ListVotersOfSource, advice.SetVerifyWith, advice.DisarmSourceAlarm, advice.EndOtherMove,
 	advice.CheckBackupImage, advice.SynchronizeClocks, advice.RaiseJobMemory, advice.RaiseJobStorage, advice.FixInjectedContainer, advice.InspectJob,
 	advice.RestoreArchivedHistory, advice.KeepPresentHistory, advice.RestoreOtherHistory, advice.BootstrapArchivedHistory, advice.BootstrapOtherHistory,
@@ -118,8 +118,6 @@ func (a Advisor) adapt(entry advice.Advice, r backupformat.Request) advice.Advic
 		return cmp.Or(advice.RecoverMovedCluster.If(isBootstrap), entry)
 	case advice.CorrectStoreURL: // A PVC can be read without an EtcdBackupStore.
 		return entry.If(a.StoreName != "" || MountedPVCName(a.Job) == "")
-	case advice.StartWithoutBackup:
-		return entry.If(isBootstrap)
 	case advice.SetS3Credentials, advice.SetStoreEndpoint, advice.TrustStoreCA, advice.SetStoreEncryption:
 		if SecretName(a.Job) == "" {
 			return advice.AddStoreSecret.If(MountedPVCName(a.Job) == "")

@@ -36,7 +36,6 @@ func TestAdvise(t *testing.T) {
 		{volume, cluster, backupformat.AccessDenied, "", "GrantVolumeAccess"},
 		{bucket, cluster, backupformat.ColdStorage, "ExcludeFromRestore", "RehydrateObject ExcludeAtBootstrap"},
 		{bucket, restore, backupformat.ColdStorage, "ExcludeFromRestore", "RehydrateObject ExcludeFromRestore"},
-		{bucket, restore, backupformat.NoBackup, "ListBackups StartWithoutBackup", "ListBackups"},
 	} {
 		job := NewJob(c.store, Settings{}, backupformat.Request{Probe: &backupformat.Probe{}})
 		job.OwnerReferences = []metav1.OwnerReference{{Kind: c.owner, Controller: new(true)}}

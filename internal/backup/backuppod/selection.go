@@ -3,6 +3,7 @@ package backuppod
 import (
 	"cmp"
 	"path"
+	"strconv"
 	"strings"
 	"time"
 
@@ -35,6 +36,44 @@ func SelectForBootstrap(c *v1alpha1.EtcdCluster) backupformat.Selection {
 		selection.NewCluster = c.Namespace + "/" + c.Name
 	}
 	return selection
+}
+
+// NoNamedState is the result of FormatNamedState for a cluster that starts empty, or from the newest state.
+const NoNamedState = "{}"
+
+// FormatNamedState returns the backup or the moment that spec.bootstrap.restore names, such as "{revision: 42}". PVCs keep this
+// text in v1alpha1.AnnotationBootstrapState, so the same selector must give the same text in every release.
+func FormatNamedState(c *v1alpha1.EtcdCluster) string {
+	if c.Spec.Bootstrap == nil || c.Spec.Bootstrap.Restore == nil {
+		return NoNamedState
+	}
+
+	var fields []string
+	add := func(name, value string) {
+		if value != "" {
+			fields = append(fields, name+": "+value)
+		}
+	}
+
+	selector := c.Spec.Bootstrap.Restore
+	add("backupName", selector.BackupName)
+	add("storedName", selector.StoredName)
+	add("file", selector.File)
+	if selector.At != "" {
+		add("at", SelectForBootstrap(c).At.Format(time.RFC3339Nano))
+	}
+	if selector.Revision != 0 {
+		add("revision", strconv.FormatInt(selector.Revision, 10))
+	}
+	if len(fields) == 0 {
+		return NoNamedState
+	}
+
+	add("claimName", selector.ClaimName)
+	add("storeName", selector.StoreName)
+	add("clusterNamespace", selector.ClusterNamespace)
+	add("clusterName", selector.ClusterName)
+	return "{" + strings.Join(fields, ", ") + "}"
 }
 
 // AdviseOnOrphan returns how to let spec.bootstrap.restore select an orphan.

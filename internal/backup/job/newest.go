@@ -203,7 +203,7 @@ func confirmEmpty(ctx context.Context, st Store, directory string) error {
 
 	empty := backupformat.NoBackup.Errorf("%s %w", st.URL(directory), ErrStoreEmpty)
 	if directories, err := st.ListDirectories(ctx, ""); err == nil && !slices.ContainsFunc(directories, namespaceDirPattern.MatchString) {
-		return backupformat.Advise(fmt.Errorf("%w, and the store has none of any other", empty), advice.CorrectStoreURL, advice.StartWithoutBackup)
+		return backupformat.Advise(fmt.Errorf("%w, and the store has none of any other", empty), advice.CorrectStoreURL)
 	}
-	return backupformat.Advise(empty, advice.ListBackups, advice.CorrectStoreURL, advice.StartWithoutBackup)
+	return backupformat.Advise(empty, advice.ListBackups, advice.CorrectStoreURL)
 }

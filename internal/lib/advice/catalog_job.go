@@ -56,9 +56,7 @@ var (
 	BackUpTimeline       = define("BackUpTimeline", "If the cluster of that timeline still runs, back it up")
 	UsePlainSnapshot     = define("UsePlainSnapshot", "Store the output of etcdctl snapshot save as it is, and restore that file. "+
 		"The database of a stopped member needs a name that ends with member/snap/db")
-	CorrectExclude     = define("CorrectExclude", "Remove the newest backup, or its timeline, from spec.bootstrap.restore.exclude")
-	StartWithoutBackup = define("StartWithoutBackup", "If the cluster is new and shall start empty, set {fields}",
-		patchCluster(`spec.bootstrap.ifNoBackup="StartEmpty"`), givesUp)
+	CorrectExclude      = define("CorrectExclude", "Remove the newest backup, or its timeline, from spec.bootstrap.restore.exclude")
 	RestoreByStoredName = define("RestoreByStoredName", "If the backup is still in its store, roll back, and then apply a new EtcdRestore with "+
 		"spec.backup.storedName", see("docs/restore.md#from-a-store"))
 	ListEtcdBackups = define("ListEtcdBackups", "See which EtcdBackups are complete", kubectl("get etcdbackups"))

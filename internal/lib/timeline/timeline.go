@@ -79,6 +79,12 @@ func (r Record) BeganBy(seen time.Time) time.Time {
 	return seen
 }
 
+// HadForkedAt reports whether a timeline that raises the revision had begun at this time. It errs towards false if the first
+// revision was raised further than the clock demanded; see MinRevision.
+func (r Record) HadForkedAt(unixMilli int64) bool {
+	return r.FirstRevision/(RevisionsPerSecond/1000) <= unixMilli-epoch.UnixMilli()
+}
+
 // RecoveredFrom reports whether only recoveries from a survivor lead from the other timeline to this one. Volumes of
 // both can then be in the same set of PVCs.
 func (r Record) RecoveredFrom(other etcd.ClusterID) bool {

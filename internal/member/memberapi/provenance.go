@@ -79,6 +79,8 @@ type FindingKind string
 const (
 	// FindingCopied means that the volume, or so many volumes that the originals are no quorum, are copies.
 	FindingCopied FindingKind = "Copied"
+	// FindingRetained means that a new EtcdCluster has found this data, although its spec names a backup or a moment to start from.
+	FindingRetained FindingKind = "Retained"
 	// FindingBehind means that the timeline had reached a higher revision than the members have now.
 	FindingBehind FindingKind = "Behind"
 	// FindingSuperseded means that a later timeline has taken the place of this one.

@@ -170,7 +170,7 @@ func (a *Actor) recordFormed(ctx context.Context, s *Scope, step action.RecordFo
 		return err
 	}
 	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
-		status.ClusterID = step.ClusterID.String()
+		status.ClusterID, status.Record.AwaitsDataChoice = step.ClusterID.String(), step.AwaitsDataChoice
 		if step.Timeline.ID != 0 {
 			status.Timeline = resource.TimelineToAPI(step.Timeline)
 		}

@@ -124,7 +124,7 @@ var handlers = []actionHandler{
 
 	// action/version.go
 	recordingHandler((*Actor).recordVersion),
-	handler((*Actor).markVersion),
+	handler((*Actor).updateMarks),
 
 	// action/volumes.go
 	handler((*Actor).markVolumes),

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -54,7 +55,7 @@ func (a *Actor) markVolume(ctx context.Context, s *Scope, name etcd.MemberName, 
 	if memberID != "" {
 		metav1.SetMetaDataAnnotation(&pvc.ObjectMeta, v1alpha1.AnnotationMember, memberID)
 	}
-	setVersionAnnotation(pvc, s.Cluster)
+	s.setMarksForSuccessor(pvc)
 	for key, value := range resource.CacheLabels(s.Cluster.Name) { // A manually created PVC lacks these labels.
 		metav1.SetMetaDataLabel(&pvc.ObjectMeta, key, value)
 	}
@@ -64,6 +65,48 @@ func (a *Actor) markVolume(ctx context.Context, s *Scope, name etcd.MemberName, 
 		return fmt.Errorf("mark claim %s: %w", pvc.Name, err)
 	}
 	return nil
+}
+
+// updateMarks writes only the annotations of setMarksForSuccessor.
+func (a *Actor) updateMarks(ctx context.Context, s *Scope, step action.UpdateMarks) error {
+	for _, observed := range s.PVCs {
+		if !slices.Contains(step.PVCs, observed.Name) {
+			continue
+		}
+
+		pvc := observed.DeepCopy()
+		s.setMarksForSuccessor(pvc)
+		if err := a.Patch(ctx, observed, pvc); err != nil {
+			return fmt.Errorf("annotate claim %s: %w", pvc.Name, err)
+		}
+	}
+	return nil
+}
+
+// setMarksForSuccessor sets the annotations that an EtcdCluster needs if it finds the PVC retained.
+func (s *Scope) setMarksForSuccessor(pvc *corev1.PersistentVolumeClaim) {
+	delete(pvc.Annotations, v1alpha1.AnnotationVersion)
+	if version := s.Cluster.Status.Record.Version; version != "" {
+		metav1.SetMetaDataAnnotation(&pvc.ObjectMeta, v1alpha1.AnnotationVersion, version)
+	}
+
+	if pvc.Annotations[v1alpha1.AnnotationBootstrapState] == "" {
+		metav1.SetMetaDataAnnotation(&pvc.ObjectMeta, v1alpha1.AnnotationBootstrapState, s.bootstrapState())
+	}
+}
+
+// bootstrapState returns the value of v1alpha1.AnnotationBootstrapState for a PVC that lacks it. A member that joins later takes
+// that of the others, because the spec may have changed since the cluster formed.
+func (s *Scope) bootstrapState() string {
+	for _, pvc := range s.PVCs {
+		if recorded := pvc.Annotations[v1alpha1.AnnotationBootstrapState]; recorded != "" {
+			return recorded
+		}
+	}
+	if s.Cluster.Status.Record.AwaitsDataChoice {
+		return backuppod.NoNamedState
+	}
+	return backuppod.FormatNamedState(s.Cluster)
 }
 
 // fetchAuthorization returns the authorization that is stored on a member's volume. It returns nil if the agent is

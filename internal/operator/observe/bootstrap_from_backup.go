@@ -54,7 +54,7 @@ func (o *Observer) observeBootstrapSource(ctx context.Context, c *v1alpha1.EtcdC
 func isRestoreSkipped(c *v1alpha1.EtcdCluster) bool {
 	spec, record := c.Spec.Bootstrap, c.Status.Record.Bootstrap
 	return spec != nil && spec.Restore != nil && c.Status.ClusterID != "" && c.Status.Record.Restore == nil &&
-		(record == nil || record.Restore == nil && !resource.MayStartEmpty(c) && !SelectsOwnNewestBackup(c, *spec.Restore))
+		(record == nil || record.Restore == nil && !resource.NoBackupPolicy(c).AllowsEmptyStart() && !SelectsOwnNewestBackup(c, *spec.Restore))
 }
 
 // SelectsOwnNewestBackup reports whether the source only prepares the cluster for a disaster.
@@ -80,6 +80,11 @@ func (req backupRequest) isInProgress() bool {
 	return r != nil && r.CompletionTime == nil && r.UID == string(req.requester.GetUID())
 }
 
+// mayFindNoBackup reports whether the request is a bootstrap for which a store without a backup is no failure. from may be nil.
+func (req backupRequest) mayFindNoBackup(from *resource.RestoreFrom) bool {
+	return from != nil && req.requester == client.Object(req.cluster) && resource.MayFindNoBackup(req.cluster, *from)
+}
+
 // hasVerifiedOtherBackup reports whether the restore verified a different backup than b, under the same EtcdBackup name.
 func (req backupRequest) hasVerifiedOtherBackup(b *v1alpha1.EtcdBackup) bool {
 	verified := backupformat.Name(req.cluster.Status.Record.Restore.Backup)
@@ -96,7 +101,7 @@ func (o *Observer) observeBackupSource(ctx context.Context, c *v1alpha1.EtcdClus
 	}
 	if from != nil {
 		needs := KeyNeeds{Decrypt: !from.AllowUnprotected, Verify: !from.AllowUnprotected}
-		if HasOfflineIdentities(from.Store) && req.requester == client.Object(c) && resource.MayStartEmpty(c) {
+		if HasOfflineIdentities(from.Store) && req.mayFindNoBackup(from) {
 			needs.Decrypt, needs.MayDecrypt = false, true
 		}
 		store := &v1alpha1.EtcdBackupStore{Spec: from.Store}
@@ -122,29 +127,26 @@ func (o *Observer) observeSendJob(ctx context.Context, req backupRequest, from *
 		return err
 	}
 	src.State, src.PodProblem, src.Failure, src.Advice = job.State, job.PodProblem, job.Failure.Text, job.Advice
-	src.JobOutdated = job.LacksFormerImage || liveJob != nil && resource.IsSendJobOutdated(c, from, liveJob, job.State == state.JobFailed)
+	r := &cmp.Or(job.Result, &backupformat.Result{}).Fetch
+	endedWithoutBackup := job.State == state.JobFailed || r.StoreEmpty
+	src.JobOutdated = job.LacksFormerImage || liveJob != nil && resource.IsSendJobOutdated(c, from, liveJob, endedWithoutBackup)
 	src.Retryable = backupformat.Reason(job.Failure.Reason).IsOutage() && resource.DrillScheduleName(c) == "" // A drill reports the failure instead.
 	// A corrected Secret replaces the Job, and the cache would hide it for minutes.
-	if job.State == state.JobFailed && from != nil {
+	if endedWithoutBackup && from != nil {
 		encryption, signing := ptr.Deref(from.Store.Encryption, v1alpha1.BackupEncryption{}), ptr.Deref(from.Store.Signing, v1alpha1.BackupSigning{})
 		for _, name := range []string{from.Store.SecretName, encryption.SecretName, signing.SecretName} {
 			o.Secrets.Forget(client.ObjectKey{Namespace: c.Namespace, Name: name})
 		}
 	}
-	r := &cmp.Or(job.Result, &backupformat.Result{}).Fetch
-	src.MayStartEmpty = from != nil && req.requester == client.Object(c) && resource.MayStartEmpty(c)
-	src.StoreEmpty = r.StoreEmpty && src.MayStartEmpty
+
 	if r.Plain != nil {
 		if src.SHA256 = r.Plain.SHA256; r.Manifest != nil {
 			observeSentBackup(r, from, src)
 		}
 	}
-	switch {
-	case src.JobOutdated:
-	case src.StoreEmpty:
-		src.LookAlikes, err = o.observeLookAlikes(ctx, c, r.LookAlikes)
-	case len(job.LookAlikes) > 0 && c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Restore != nil:
-		err = o.adviseOnOrphans(ctx, c, job.LookAlikes, src)
+
+	if src.MayFindNoBackup = req.mayFindNoBackup(from); src.MayFindNoBackup && r.StoreEmpty && !src.JobOutdated {
+		src.EmptyStore, err = o.observeEmptyStore(ctx, c, from, r.LookAlikes)
 	}
 	return err
 }

@@ -204,12 +204,12 @@ func TestRestoreByNameBelievesItsEtcdBackup(t *testing.T) {
 	}
 }
 
-// TestFirstDayWithOfflineIdentities verifies that a cluster that may start empty does not wait for a key that is kept outside on purpose.
+// TestFirstDayWithOfflineIdentities verifies that a cluster whose store may have no backup does not wait for a key that is kept outside on purpose.
 func TestFirstDayWithOfflineIdentities(t *testing.T) {
 	key, err := age.GenerateX25519Identity()
 	must(t, err)
 	c, store, secret := newCluster(), newStore("volume://backups", ""), newSecret("keys")
-	c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{}, IfNoBackup: v1alpha1.NoBackupStartEmpty}
+	c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{}}
 	secret.Data["recipients"] = []byte(key.Recipient().String())
 	observe := func(offline bool) *Result {
 		res := &Result{}

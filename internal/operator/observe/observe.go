@@ -206,6 +206,8 @@ func buildDesired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 
 		Replicas:         int(c.Spec.Replicas),
 		FromBackup:       resource.UsesSendJob(c),
+		EmptyStart:       desiredEmptyStart(c),
+		NamedState:       desiredNamedState(c),
 		KeepRevisions:    resource.DrillScheduleName(c) != "",
 		Move:             desiredMove(c),
 		Paused:           c.Spec.Paused,

@@ -67,6 +67,7 @@ func summarizePVC(c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim, m 
 		MemberID:          parseMemberID(pvc.Annotations[v1alpha1.AnnotationMember]),
 		AssignedToLearner: pvc.Annotations[v1alpha1.AnnotationJoining] != "",
 		Version:           pvc.Annotations[v1alpha1.AnnotationVersion],
+		BootstrapState:    pvc.Annotations[v1alpha1.AnnotationBootstrapState],
 		Created:           pvc.CreationTimestamp.Unix(),
 		Deleting:          pvc.DeletionTimestamp != nil,
 		StorageClass:      ptr.Deref(pvc.Spec.StorageClassName, ""),

@@ -33,7 +33,7 @@ func readRecord(c *v1alpha1.EtcdCluster) state.Record {
 	r.Version, r.Fence = c.Status.Record.Version, parseMemberID(c.Status.Record.Fence).Fence()
 	r.HadFinding = c.Status.Record.DataCheck == v1alpha1.DataCheckFailed
 	r.Epoch, r.Timeline = resource.Epoch(c), resource.TimelineFromAPI(c.Status.Timeline)
-	r.RolledBack = c.Status.Record.RolledBack
+	r.RolledBack, r.AwaitsDataChoice = c.Status.Record.RolledBack, c.Status.Record.AwaitsDataChoice
 	if restore := c.Status.Record.Restore; restore != nil {
 		r.Restore = &state.RestoreRecord{
 			Name: restore.Name, UID: restore.UID, FromSurvivor: restore.Source == v1alpha1.RestoreSourceSurvivor,

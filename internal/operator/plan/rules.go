@@ -110,8 +110,8 @@ var workloadRules = []rule{
 	{"updatePodsInPlace", rollout.UpdatePodsInPlace},
 	// Force-delete pods whose Node no longer exists.
 	{"deleteOrphanedPods", objects.DeleteOrphanedPods},
-	// Copy the chosen patch to the PVCs, where it outlives the EtcdCluster.
-	{"markChosenPatch", rollout.MarkChosenPatch},
+	// Copy the chosen patch and the bootstrap's named state to the PVCs, where they outlive the EtcdCluster.
+	{"updateVolumeMarks", lifecycle.UpdateVolumeMarks},
 }
 
 // lifecycleRules form the cluster exactly once, and stop and start it as a whole.

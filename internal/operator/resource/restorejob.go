@@ -169,14 +169,17 @@ func SendJob(c *v1alpha1.EtcdCluster, owner Object, from RestoreFrom, volumeIDs 
 		return in.newSendJob(c, owner, v1alpha1.KindEtcdRestore, from.Job, r)
 	}
 	if !from.IsNamed() {
-		r.Selection, r.Send.AllowEmpty = backuppod.SelectForBootstrap(c), MayStartEmpty(c)
-		r.Send.FindLookAlikes = c.Spec.Bootstrap.IfNoBackup != v1alpha1.NoBackupStartEmptyWithoutAsking && DrillScheduleName(c) == ""
+		r.Selection, r.Send.AllowEmpty = backuppod.SelectForBootstrap(c), MayFindNoBackup(c, from)
+		r.Send.FindLookAlikes = r.Send.AllowEmpty && NoBackupPolicy(c) != v1alpha1.NoBackupStartEmptyWithoutAsking
 	} else if storeref.OfRecovery(c) != "" { // The store may have later timelines of the cluster.
 		r.Selection = backuppod.SelectForBootstrap(c)
 	}
 	r.Selection.VerifyArchive = DrillScheduleName(c) != ""
 	job := in.newSendJob(c, c, v1alpha1.KindEtcdCluster, from.Job, r)
 	job.Annotations[annotationStoreHash], job.Annotations[annotationSecrets] = hashJSON(from.Store), from.SecretsVersion
+	if c.HasConsentToStartEmpty() {
+		job.Annotations[v1alpha1.AnnotationStartEmpty] = string(c.UID)
+	}
 	return job
 }
 
@@ -203,18 +206,37 @@ func (in JobInputs) newSendJob(c *v1alpha1.EtcdCluster, owner Object, kind strin
 	return connectToMembers(job, c.Name)
 }
 
-// MayStartEmpty reports whether the cluster may start empty if its store has no backup of it.
-func MayStartEmpty(c *v1alpha1.EtcdCluster) bool {
-	return c.Spec.Bootstrap != nil && c.Spec.Bootstrap.IfNoBackup.AllowsEmptyStart()
+// MayFindNoBackup reports whether a store without a backup is an answer to the cluster's bootstrap, on which the planner decides.
+// For a drill, and for a backup that is named, it is a failure of the Job.
+func MayFindNoBackup(c *v1alpha1.EtcdCluster, from RestoreFrom) bool {
+	return !from.IsNamed() && DrillScheduleName(c) == ""
+}
+
+// NoBackupPolicy returns what the cluster does if its store has no backup of it. spec.bootstrap must be set.
+func NoBackupPolicy(c *v1alpha1.EtcdCluster) v1alpha1.NoBackupPolicy {
+	if c.HasConsentToStartEmpty() {
+		return v1alpha1.NoBackupStartEmptyWithoutAsking
+	}
+	return c.Spec.Bootstrap.IfNoBackup
 }
 
 // IsSendJobOutdated reports whether the spec or the store has changed since the send Job of a bootstrap was created. Any change
-// counts, because the Job's outcome also depends on fields outside spec.bootstrap, such as the size of the volumes. A change of
-// a Secret counts only if the Job has failed. from is nil if the backup cannot be resolved.
-func IsSendJobOutdated(c *v1alpha1.EtcdCluster, from *RestoreFrom, job *batchv1.Job, failed bool) bool {
+// counts, because the Job's outcome also depends on fields outside spec.bootstrap, such as the size of the volumes.
+// from is nil if the backup cannot be resolved.
+//
+// If the Job has ended without a backup, a changed Secret counts too. So does a consent to start empty, because it may come
+// long after the store's answer.
+func IsSendJobOutdated(c *v1alpha1.EtcdCluster, from *RestoreFrom, job *batchv1.Job, endedWithoutBackup bool) bool {
 	generation, err := strconv.ParseInt(job.Annotations[annotationGeneration], 10, 64)
 	if err != nil || generation < c.Generation {
 		return err == nil
 	}
-	return from != nil && (job.Annotations[annotationStoreHash] != hashJSON(from.Store) || failed && job.Annotations[annotationSecrets] != from.SecretsVersion)
+	if from == nil {
+		return false
+	}
+
+	hasOtherStore := job.Annotations[annotationStoreHash] != hashJSON(from.Store)
+	hasOtherSecrets := job.Annotations[annotationSecrets] != from.SecretsVersion
+	predatesConsent := c.HasConsentToStartEmpty() && job.Annotations[v1alpha1.AnnotationStartEmpty] != string(c.UID)
+	return hasOtherStore || endedWithoutBackup && (hasOtherSecrets || predatesConsent)
 }

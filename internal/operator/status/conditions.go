@@ -158,6 +158,8 @@ func (v View) explainFailedQuorumRead() (_ metav1.ConditionStatus, conditionReas
 	switch {
 	case o.Etcd.Unauthorized:
 		return metav1.ConditionUnknown, string(reason.EtcdRefusesOperator), "etcd refuses the operator: " + cause + "."
+	case d.Reason == reason.VolumesRetained:
+		return metav1.ConditionFalse, string(d.Reason), "The members do not run, because spec.bootstrap.restore names other data than theirs."
 	case d.Phase == decision.PhaseHeld, o.Finding().Holds() && d.Phase != decision.PhaseRecovery:
 		return metav1.ConditionFalse, string(d.Reason), "The members do not run, because their data may not be the newest."
 	case d.Reason == reason.StoppingForRestore:

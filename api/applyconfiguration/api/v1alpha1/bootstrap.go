@@ -15,8 +15,8 @@ type BootstrapApplyConfiguration struct {
 	// A Job delivers the data to the members before any of
 	// them starts. No member starts if the backup is corrupt, cannot be decrypted, or was
 	// written by a newer etcd. If the PVCs of an earlier cluster with this name still exist, their
-	// data is used and the backup is not restored. If the store has a later timeline of this cluster
-	// than the selected one, no member starts until you choose. Default: start empty.
+	// data is used. No client is served until you choose, if this field then names a backup or a moment that they were
+	// not restored from, or if the store has a later timeline than the selected one. Default: start empty.
 	Restore *BackupSelectorApplyConfiguration `json:"restore,omitempty"`
 	// Take over the data of a running etcd, with its revisions and leases. `kubectl quorate import`
 	// sets and removes this field. The operator only reads that etcd, and the members wait until
@@ -25,10 +25,10 @@ type BootstrapApplyConfiguration struct {
 	// Settings of the pod that delivers the data of `restore` or `from`. Default: for a backup,
 	// `spec.job` of its EtcdBackup, then that of its store; otherwise the settings of the members.
 	Job *JobTemplateApplyConfiguration `json:"job,omitempty"`
-	// What to do if the store answers that it has no backup of the cluster. With StartEmpty,
-	// the same manifest serves the first day and a disaster. It asks if the store has backups with this name
-	// whose cluster does not exist; StartEmptyWithoutAsking never asks. A store that is down, refuses access or
-	// does not exist never counts as empty. Default: Fail.
+	// What to do if the store answers that it has no backup of the cluster. With Fail, the cluster asks, and
+	// the annotation etcd.quorate.dev/start-empty starts it empty. StartEmpty asks only if the store has backups with this
+	// name whose cluster does not exist, and StartEmptyWithoutAsking never asks: both take a mistyped prefix for the first day.
+	// A store that is down, refuses access or does not exist never counts as empty. Default: Fail.
 	IfNoBackup *apiv1alpha1.NoBackupPolicy `json:"ifNoBackup,omitempty"`
 	// Whether this cluster is a copy, such as staging: whenever it is created again, it starts from
 	// `restore`, and not from its own newest backup. BackupHealthy then does not cover the bootstrap.

@@ -17,6 +17,9 @@ type ClusterRecordApplyConfiguration struct {
 	Intent *IntentApplyConfiguration `json:"intent,omitempty"`
 	// How the cluster was bootstrapped: with which token, and on which volumes.
 	Bootstrap *BootstrapRecordApplyConfiguration `json:"bootstrap,omitempty"`
+	// Whether this EtcdCluster has found data on retained volumes, although `spec.bootstrap.restore` names another
+	// state. It serves no client until that is restored in place, or removed from the spec.
+	AwaitsDataChoice *bool `json:"awaitsDataChoice,omitempty"`
 	// The most recently added learner: its ID and its volume.
 	Joining *JoiningApplyConfiguration `json:"joining,omitempty"`
 	// Which set of volumes the cluster uses. Each in-place restore creates a new set. PVCs are
@@ -84,6 +87,14 @@ func (b *ClusterRecordApplyConfiguration) WithIntent(value *IntentApplyConfigura
 // If called multiple times, the Bootstrap field is set to the value of the last call.
 func (b *ClusterRecordApplyConfiguration) WithBootstrap(value *BootstrapRecordApplyConfiguration) *ClusterRecordApplyConfiguration {
 	b.Bootstrap = value
+	return b
+}
+
+// WithAwaitsDataChoice sets the AwaitsDataChoice field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the AwaitsDataChoice field is set to the value of the last call.
+func (b *ClusterRecordApplyConfiguration) WithAwaitsDataChoice(value bool) *ClusterRecordApplyConfiguration {
+	b.AwaitsDataChoice = &value
 	return b
 }
 

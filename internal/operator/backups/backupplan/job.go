@@ -30,8 +30,6 @@ type Job struct {
 	// A Job that has ended has either a Result or a Failure. A running Job has no Result, and the Failure of its last attempt, if any.
 	Result  *backupformat.Result
 	Failure Failure
-	// LookAlikes are the clusters whose backups a Job has found, when it failed for the lack of a backup.
-	LookAlikes []backupformat.LookAlike
 	// LostBackup is the backup that a Job has found missing or damaged, if that is why it failed.
 	LostBackup backupformat.Name
 }
@@ -64,7 +62,7 @@ func (j *Job) Conclude(success, failure *backupformat.Result, failureAdvice ...a
 		j.Failure, j.Advice = Failure{Text: "the Job has succeeded, but left no result"}, nil
 	case failure != nil && failure.Message != "":
 		j.Failure = Failure{Reason: JobReason(failure.Reason), Text: message.Clause(failure.Message), Reported: true}
-		j.LookAlikes, j.LostBackup = failure.Fetch.LookAlikes.Accepted, failure.LostBackup
+		j.LostBackup = failure.LostBackup
 		if j.State == state.JobFailed || j.PodProblem == "" {
 			j.Advice = failureAdvice
 		}

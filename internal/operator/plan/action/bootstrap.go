@@ -52,6 +52,8 @@ type RecordFormed struct {
 	ClusterID etcd.ClusterID
 	// Timeline is zero if no agent reports it.
 	Timeline timeline.Record
+	// AwaitsDataChoice is the new value of state.Record.AwaitsDataChoice.
+	AwaitsDataChoice bool
 }
 
 func (a RecordFormed) describe() Description {

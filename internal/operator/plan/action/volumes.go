@@ -19,6 +19,13 @@ func (a MarkVolumes) describe() Description {
 	return Description{Name: "MarkVolumes", Target: a.ClusterID.String() + " on " + list.Join(a.PVCs), AllowCached: true}
 }
 
+// UpdateMarks updates the annotations of PVCs that only a later EtcdCluster reads: the chosen patch, and the bootstrap's named state.
+type UpdateMarks struct{ PVCs []string }
+
+func (a UpdateMarks) describe() Description {
+	return Description{Name: "UpdateMarks", Target: list.Join(a.PVCs), Deferrable: true, Background: true}
+}
+
 // ExpandVolumes raises the storage request of PVCs.
 type ExpandVolumes struct {
 	PVCs      []string

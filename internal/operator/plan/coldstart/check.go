@@ -79,7 +79,7 @@ func clearFindings(c *state.Cluster) *decision.Decision {
 	// A member that was held on older data has entries that conflict with those of the volumes that have come back.
 	isOutdated := func(m state.Member) bool {
 		own := m.Provenance().Finding
-		return own.Holds() && !own.Alone && own.Kind != memberapi.FindingSuperseded
+		return own.Holds() && !own.Alone && (own.Kind == memberapi.FindingCopied || own.Kind == memberapi.FindingBehind)
 	}
 	if outdated := list.Filter(released, isOutdated); len(outdated) > 0 {
 		alone := &memberapi.Finding{Kind: memberapi.FindingBehind, Witness: memberapi.WitnessVolumes, Alone: true}

@@ -165,6 +165,8 @@ func listChoices(c *state.Cluster, finding *memberapi.Finding) []advice.Advice {
 	switch {
 	case finding.Kind == memberapi.FindingCopied:
 		return []advice.Advice{advice.AcceptVolumes}
+	case finding.Kind == memberapi.FindingRetained:
+		return listDataChoices(c)
 	case finding.Kind == memberapi.FindingSuperseded && finding.Witness == memberapi.WitnessStore:
 		excluded := list.Map(append(slices.Clone(c.ExcludedTimelines), finding.Successor.Timeline), etcd.ClusterID.String)
 		if c.ExcludesByAnnotation {
@@ -199,6 +201,8 @@ func describeFinding(c *state.Cluster, finding *memberapi.Finding) (reason.Reaso
 	switch finding.Kind {
 	case memberapi.FindingCopied:
 		return reason.VolumesCopied, describeCopies(c)
+	case memberapi.FindingRetained:
+		return reason.VolumesRetained, describeRetainedVolumes(c, finding)
 	case memberapi.FindingBehind:
 		return reason.WentBackInTime, describeMissingWrites(c, finding)
 	default:

@@ -29,5 +29,5 @@ func ForkTimeline(c *state.Cluster, parent *timeline.Record) action.NewTimeline 
 
 // RecordFormed returns the action that records a cluster, with the timeline that its volumes have.
 func RecordFormed(c *state.Cluster, id etcd.ClusterID) action.RecordFormed {
-	return action.RecordFormed{ClusterID: id, Timeline: c.ReportedTimeline(id)}
+	return action.RecordFormed{ClusterID: id, Timeline: c.ReportedTimeline(id), AwaitsDataChoice: c.AwaitsDataChoiceAs(id)}
 }

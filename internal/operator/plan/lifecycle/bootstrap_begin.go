@@ -47,8 +47,8 @@ func beginBootstrap(c *state.Cluster) *decision.Decision {
 		if d := copySnapshot(c, candidates); d != nil {
 			return d
 		}
-		if c.BackupSource.StoreEmpty {
-			return beginWithoutBackup(c.BackupSource.LookAlikes, candidates)
+		if c.BackupSource.EmptyStore != nil {
+			return beginWithoutBackup(c, candidates)
 		}
 		return decision.Act(beginFromBackup(c, candidates), reason.Restoring,
 			fmt.Sprintf("The backup %s is on the volume of each member. Forming a cluster from it.", c.BackupSource.Location))

@@ -40,7 +40,7 @@ func SkippedRestoreNote(c *state.Cluster) (m message.Message) {
 }
 
 // copySnapshot stages the same snapshot on every volume before the bootstrap is recorded, so that no member can start
-// from other data. It returns nil once that is done, or if the cluster may start empty.
+// from other data. It returns nil once that is done, or if the store has no backup of the cluster.
 func copySnapshot(c *state.Cluster, candidates []state.Member) *decision.Decision {
 	source := c.BackupSource
 	if source == nil {
@@ -48,11 +48,11 @@ func copySnapshot(c *state.Cluster, candidates []state.Member) *decision.Decisio
 	}
 	switch {
 	case source.JobOutdated:
-		return decision.Act(action.DeleteSendJob{}, reason.Restoring, fmt.Sprintf("The spec or the operator has changed. Replacing Job %q.", source.Job))
+		return decision.Act(action.DeleteSendJob{}, reason.Restoring, fmt.Sprintf("The EtcdCluster, its store or the operator has changed. Replacing Job %q.", source.Job))
 	case source.State == state.JobFailed && source.Retryable: // The back-off between the Job's pods limits the rate.
 		return decision.Act(action.DeleteSendJob{}, reason.Restoring,
 			fmt.Sprintf("The store is not available: %s. Trying again.", message.Clause(source.Failure))).Advise(source.Advice...).Advise(rollbackAdvice(c))
-	case source.StoreEmpty:
+	case source.EmptyStore != nil:
 		return nil
 	}
 	return runSendJob(c, source, candidates)
@@ -89,10 +89,10 @@ func runSendJob(c *state.Cluster, source *state.BackupSource, candidates []state
 	return decision.Act(action.SendSnapshot{Members: asBootstrapMembers(candidates)}, reason.Restoring, activity)
 }
 
-// describeSendJob says what the Job does. A cluster that may start empty has no backup to copy until a member receives one.
+// describeSendJob says what the Job does. A Job that searches the store has no backup to copy until a member receives one.
 func describeSendJob(source *state.BackupSource, candidates []state.Member) string {
-	if source.MayStartEmpty && !slices.ContainsFunc(candidates, func(m state.Member) bool { return m.Agent.Snapshot != nil }) {
-		return fmt.Sprintf("A Job looks for the backup %s, and reads it. The cluster starts empty only if the store has none.", source.Location)
+	if source.MayFindNoBackup && !slices.ContainsFunc(candidates, func(m state.Member) bool { return m.Agent.Snapshot != nil }) {
+		return fmt.Sprintf("A Job looks for the backup %s, and reads it if the store has one.", source.Location)
 	}
 	return fmt.Sprintf("A Job reads the backup %s, and copies it to the members.", source.Location)
 }

@@ -64,6 +64,8 @@ func findRestoredTimeline(c *state.Cluster, evidence []state.FormedEvidence) (ti
 func recordTimeline(c *state.Cluster, id etcd.ClusterID, evidence []state.FormedEvidence) *decision.Decision {
 	var format string
 	switch {
+	case !c.IsFormed() && c.AwaitsDataChoiceAs(id):
+		format = "The cluster was formed before, and spec.bootstrap.restore names other data: %s belongs to cluster %s."
 	case !c.IsFormed():
 		format = "The cluster was formed before, and its data is used again: %s belongs to cluster %s."
 	case id != c.Record.ClusterID && !c.ReportedTimeline(id).RecoveredFrom(c.Record.ClusterID):
@@ -72,6 +74,8 @@ func recordTimeline(c *state.Cluster, id etcd.ClusterID, evidence []state.Formed
 		format = "The cluster was recovered from a survivor: %s has the new timeline and cluster ID %s."
 	case id != c.Record.Timeline.ID && c.ReportedTimeline(id).ID == id:
 		format = "Recording the history that %s reports for cluster %s."
+	case c.Record.AwaitsDataChoice && !c.MustChooseData():
+		format = "spec.bootstrap no longer names other data, so the cluster keeps its own: %s belongs to cluster %s."
 	default:
 		return nil
 	}

@@ -27,17 +27,6 @@ func RecordChosenPatch(c *state.Cluster) *decision.Decision {
 	}
 }
 
-// MarkChosenPatch updates the copy of that record on the PVCs. MarkVolumes writes the first one.
-func MarkChosenPatch(c *state.Cluster) *decision.Decision {
-	pvcs := state.PVCNames(list.Filter(c.Members, func(m state.Member) bool {
-		return m.PVC != nil && m.PVC.Version != c.Record.Version && m.PVC.Marked && m.PVC.ClusterID == c.Record.ClusterID && !m.PVC.Deleting
-	}))
-	if len(pvcs) == 0 {
-		return nil
-	}
-	return decision.Act(action.MarkVersion{PVCs: pvcs}, reason.MarkingVolumes, fmt.Sprintf("Updating the annotations of the PVCs for etcd %s.", c.Version))
-}
-
 // ImageVersionNote names the versions that work if a member image cannot be pulled.
 func ImageVersionNote(c *state.Cluster, d decision.Decision) (n decision.Note) {
 	if d.Reason != reason.ImagePullFailed && !CannotPullOperatorImage(&c.Observation) {

@@ -145,6 +145,7 @@ func (s *State) observeMember(i int, n *node) state.Member {
 	m.ClientState = observeClients(m)
 	if m.PVC != nil {
 		m.PVC.Marked = n.markedCluster != 0 && (m.Agent == nil || n.isMarkedCorrectly())
+		m.PVC.BootstrapState = "{}"
 	}
 	return m
 }

@@ -116,6 +116,7 @@ func (s *Story) Do(a action.Action, recipients ...string) {
 	s.applyToRequests(a)
 	s.applyToImage(a)
 	s.applyToStore(a)
+	s.applyToNamedState(a)
 	s.applyToIntent(a)
 	s.applyToFullStop(a)
 	if s.isModeled(a) {

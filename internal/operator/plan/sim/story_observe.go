@@ -31,7 +31,7 @@ func (s *Story) Observe() state.Observation {
 	o.UnlabeledPVCs, o.RestoreSkipped, o.PVCsToLabel, o.OutageIsNew = overlay.UnlabeledPVCs, overlay.RestoreSkipped, overlay.PVCsToLabel, overlay.OutageIsNew
 	o.PVCTemplateDiff = overrideMessage(o.PVCTemplateDiff, overlay.PVCTemplateDiff)
 	o.RestartRequests, o.Record.Request, o.Record.Version = overlay.RestartRequests, overlay.Record.Request, overlay.Record.Version
-	o.Record.LastStep = overlay.Record.LastStep
+	o.Record.LastStep, o.Record.AwaitsDataChoice = overlay.Record.LastStep, overlay.Record.AwaitsDataChoice
 	o.Objects = slices.Clone(overlay.Objects)
 	i := slices.IndexFunc(o.Objects, func(o state.Object) bool { return o.Kind == "StatefulSet" && o.State == state.ObjectCurrent })
 	if i >= 0 && s.model.sts.absent {

@@ -20,6 +20,9 @@ type restoreOverlay struct {
 	replaces *etcd.ClusterID
 	// bootstrapSnapshot is the snapshot that the recorded bootstrap restores.
 	bootstrapSnapshot *memberapi.Restore
+	// isStoreEmpty lets the Job of a bootstrap answer with emptyStore.
+	isStoreEmpty bool
+	emptyStore   state.EmptyStore
 	// receivingMember is the member that is still receiving the snapshot.
 	receivingMember string
 	// hideOtherEpochs hides the PVCs of other epochs, as when a tool is still restoring the namespace.
@@ -38,23 +41,35 @@ type restoreOverlay struct {
 // itself supports only in-place restores.
 func (s *Story) originKeywords() keywords {
 	s.overlay.BackupSource = cmp.Or(s.overlay.BackupSource, &state.BackupSource{Location: backupURL, Job: "demo-restore"})
-	source := s.overlay.BackupSource
+	source, store := s.overlay.BackupSource, &s.restore.emptyStore
+	store.StoreName, store.Directory, s.desired.EmptyStart.UID = "main", "s3://b/default/demo", clusterUID
 	return keywords{
 		"trouble": &source.PodProblem, "version": &source.Version, "missing": missingBackupSetter(source),
 		"exactly": &s.desired.KeepRevisions, "receiving": &s.restore.receivingMember,
 		"sending": func(jobState string) { source.State = state.JobState(jobState) },
-		"failure": &source.Failure, "optional": &source.MayStartEmpty,
-		"lookalikes": &source.LookAlikes.HasOthers, "unsearched": &source.LookAlikes.Incomplete, "store": &source.LookAlikes.StoreName,
+		"failure": &source.Failure, "outdated": &source.JobOutdated, "retryable": &source.Retryable, "skipped": &s.overlay.RestoreSkipped,
+
+		"searching":  &source.MayFindNoBackup,
+		"optional":   &s.desired.EmptyStart.IsAllowedBySpec, // spec.bootstrap.ifNoBackup is StartEmpty
+		"consent":    s.annotateStartEmpty,
+		"empty":      &s.restore.isStoreEmpty, // each Job that succeeds has found no backup
+		"lookalikes": &store.HasOthers, "unsearched": &store.Incomplete,
 		"orphan": func(namespace string) { // the namespace of backups of demo whose cluster does not exist, or ""
-			if source.LookAlikes.Orphans = ""; namespace == "" {
+			if store.Orphans = ""; namespace == "" {
 				return
 			}
-			source.LookAlikes.Orphans = namespace + "/demo (last backup 2026-11-28T03:00:00Z)"
-			source.LookAlikes.RecoverAdvice = advice.RecoverOrphans.With("orphan", namespace+"/demo", "orphanNamespace", namespace, "orphanName", "")
+			store.Orphans = namespace + "/demo (last backup 2026-11-28T03:00:00Z)"
+			store.RecoverAdvice = advice.RecoverOrphans.With("orphan", namespace+"/demo", "orphanNamespace", namespace, "orphanName", "")
 		},
-		"outdated": &source.JobOutdated, "retryable": &source.Retryable, "empty": &source.StoreEmpty, "skipped": &s.overlay.RestoreSkipped,
 		"lost": oneOf(memberNames[:], func(i uint8) { s.members[i].volume.snapshotStaged = false }),
 	}
+}
+
+// annotateStartEmpty sets the annotation etcd.quorate.dev/start-empty. A consent outdates the store's earlier answer.
+func (s *Story) annotateStartEmpty(uid string) {
+	isOwn := uid == s.desired.EmptyStart.UID
+	s.desired.EmptyStart.HasConsent, s.desired.EmptyStart.HasForeignConsent = isOwn, !isOwn
+	s.overlay.BackupSource.JobOutdated = isOwn
 }
 
 func missingBackupSetter(source *state.BackupSource) func(string) {
@@ -165,13 +180,15 @@ func (s *Story) applyToRestore(a action.Action) {
 			s.requestRestore(r.SupersededBy)
 		}
 	case action.SendSnapshot:
-		source.State, source.SHA256 = state.JobSucceeded, snapshotSHA256
+		if source.State = state.JobSucceeded; s.restore.isStoreEmpty {
+			return
+		}
+		source.SHA256 = snapshotSHA256
 		for _, m := range a.Members {
 			s.members[ordinalOf(m.Name)].volume.snapshotStaged = true
 		}
 	case action.DeleteSendJob:
-		source.State, source.SHA256, source.JobOutdated, source.StoreEmpty = "", "", false, false
-		source.LookAlikes = state.LookAlikes{}
+		source.State, source.SHA256, source.JobOutdated = "", "", false
 	}
 }
 
@@ -198,7 +215,12 @@ func (s *Story) overlayRestore(o *state.Observation) {
 	if b := o.Record.Bootstrap; b != nil {
 		b.Restore = s.restore.bootstrapSnapshot
 	}
-	o.BackupSource = cmp.Or(o.BackupSource, s.overlay.BackupSource)
+	if source := s.overlay.BackupSource; source != nil {
+		if source.EmptyStore = nil; s.restore.isStoreEmpty && source.State == state.JobSucceeded {
+			source.EmptyStore = &s.restore.emptyStore
+		}
+		o.BackupSource = cmp.Or(o.BackupSource, source)
+	}
 	s.overlayMarks(o)
 	for i, m := range o.Members {
 		if m.Agent == nil || !s.members[i].volume.snapshotStaged {

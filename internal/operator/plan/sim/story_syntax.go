@@ -21,6 +21,7 @@ import (
 //	cluster key=value ...                    see clusterKeywords; likewise etcd, certificates, rotation, origin, restore, auth, request, image, move, stop
 //	store revision=120 successor=b2 ...      see storeKeywords
 //	volumes snapshot written copied=demo-0   see restoredVolumeKeywords
+//	names revision=105                       see namedStateKeywords
 //	object StatefulSet/demo Drifted "image"
 //	validation Failed "heartbeat must be positive" | Unschedulable:"no node"
 //	refused ExpandVolumes "exceeded quota"   the API server permanently rejects an action
@@ -37,7 +38,7 @@ func (s *Story) ApplyLine(line string) error {
 	if subjectKeywords, ok := map[string]func() keywords{
 		"cluster": s.clusterKeywords, "etcd": s.etcdKeywords, "certificates": s.certificateKeywords, "image": s.imageKeywords, "move": s.moveKeywords,
 		"rotation": s.rotationKeywords, "origin": s.originKeywords, "restore": s.restoreKeywords, "auth": s.authKeywords, "request": s.requestKeywords,
-		"store": s.storeKeywords, "volumes": s.restoredVolumeKeywords, "stop": s.stopKeywords,
+		"store": s.storeKeywords, "volumes": s.restoredVolumeKeywords, "stop": s.stopKeywords, "names": s.namedStateKeywords,
 	}[subject]; ok {
 		return subjectKeywords().applyArgs(args)
 	}
@@ -99,7 +100,7 @@ func (s *Story) loseStatus() {
 
 func (s *Story) reapply() {
 	s.model.reapplyCluster()
-	s.overlay.Record.Operator, s.restore.bootstrapSnapshot = "", nil
+	s.overlay.Record.Operator, s.overlay.Record.AwaitsDataChoice, s.restore.bootstrapSnapshot = "", false, nil
 	for i := range s.overlay.Objects {
 		s.overlay.Objects[i].State = state.ObjectMissing
 	}

@@ -40,7 +40,7 @@ func (s *Story) applyToVersions(a action.Action) {
 		s.overlay.Record.Version = a.Version
 	case action.RecordRestart:
 		s.overlay.Record.Version = a.Version
-	case action.MarkVersion, action.MarkVolumes:
+	case action.UpdateMarks, action.MarkVolumes:
 		s.versions.onPVCs = s.overlay.Record.Version
 	case action.PrepareMember:
 		if m := &s.members[ordinalOf(a.Name)]; m.volume.versionBlocker != "" {

@@ -16,6 +16,10 @@ type Desired struct {
 	FollowsLine bool
 	// FromBackup is true if the cluster is bootstrapped from a backup.
 	FromBackup bool
+	// EmptyStart says whether the cluster may start although its store has no backup of it.
+	EmptyStart EmptyStart
+	// NamedState is the backup or the moment that spec.bootstrap.restore names. It is nil for the newest state, and without that field.
+	NamedState *NamedState
 	// HasStore is true if the cluster's backups go to a store, from which another cluster may have recovered it.
 	HasStore bool
 	// ExcludedTimelines are the timelines in spec.bootstrap.restore.exclude, and in the annotation for a spec without that field.
@@ -97,6 +101,16 @@ func (d Desired) NewerPatch() string {
 		return newest.String()
 	}
 	return ""
+}
+
+// EmptyStart is what allows a new cluster to start without a backup.
+type EmptyStart struct {
+	// UID is that of the EtcdCluster, which a consent must name.
+	UID string
+	// IsAllowedBySpec is true if spec.bootstrap.ifNoBackup allows it.
+	IsAllowedBySpec bool
+	// HasConsent is true if the annotation etcd.quorate.dev/start-empty names UID, and HasForeignConsent if it has another value.
+	HasConsent, HasForeignConsent bool
 }
 
 // Defragmentation is the policy for routine defragmentation.

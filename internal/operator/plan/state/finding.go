@@ -10,7 +10,9 @@ import (
 )
 
 // findingGravity orders the kinds of findings. A graver one replaces a lesser one, whose remedy would lose more.
-var findingGravity = []memberapi.FindingKind{memberapi.FindingCopied, memberapi.FindingBehind, memberapi.FindingSuperseded}
+var findingGravity = []memberapi.FindingKind{
+	memberapi.FindingCopied, memberapi.FindingRetained, memberapi.FindingBehind, memberapi.FindingSuperseded,
+}
 
 // gravest returns the finding that decides, or nil if all are nil. Of equal ones, it returns the first.
 func gravest(findings ...*memberapi.Finding) *memberapi.Finding {
@@ -52,10 +54,10 @@ func (o *Observation) SupersededMember() (Member, bool) {
 }
 
 // JudgeData returns the finding that the volumes should record now, or nil. It is the only function that compares the data
-// with the witnesses. Without a cold quorum it cannot acquit, so a recorded finding then stays unless the user has excluded its cause.
+// with the witnesses. Without a cold quorum it cannot acquit, so a recorded finding then stays unless the user has removed its cause.
 func (c *Cluster) JudgeData() *memberapi.Finding {
 	recorded := c.RecordedFinding()
-	if recorded != nil && slices.Contains(c.ExcludedTimelines, recorded.Successor.Timeline) {
+	if recorded != nil && c.isDismissed(recorded) {
 		return nil
 	}
 
@@ -76,6 +78,14 @@ func (c *Cluster) JudgeData() *memberapi.Finding {
 	return c.judgeHeldCluster(recorded)
 }
 
+// isDismissed reports whether the user has answered a finding in the spec, and chosen to keep the volumes.
+func (c *Cluster) isDismissed(finding *memberapi.Finding) bool {
+	if finding.Kind == memberapi.FindingRetained {
+		return !c.MustChooseData()
+	}
+	return slices.Contains(c.ExcludedTimelines, finding.Successor.Timeline)
+}
+
 // judgeHeldCluster looks for a graver finding than the recorded one. The store may answer only now, and the member with the
 // most complete log may have lost its volume.
 func (c *Cluster) judgeHeldCluster(recorded *memberapi.Finding) *memberapi.Finding {
@@ -86,7 +96,8 @@ func (c *Cluster) judgeHeldCluster(recorded *memberapi.Finding) *memberapi.Findi
 	}
 
 	// Of equal findings the store's counts, because a restore can use that witness.
-	judged := *gravest(c.compareWithStore(revision), recorded, findBehind(revision, c.highestSeenRevision(), memberapi.WitnessOperator))
+	judged := *gravest(c.compareWithStore(revision), recorded,
+		findBehind(revision, c.highestSeenRevision(), memberapi.WitnessOperator), c.findUnchosenData())
 	judged.WasLate = recorded.WasLate
 	return &judged
 }
@@ -134,7 +145,7 @@ func (c *Cluster) judgeColdStart(leader Member, recorded *memberapi.Finding) *me
 	}
 
 	finding := gravest(findBehind(served, highest, memberapi.WitnessMember), c.compareWithStore(served), recorded,
-		findBehind(served, c.highestSeenRevision(), memberapi.WitnessOperator), copied)
+		findBehind(served, c.highestSeenRevision(), memberapi.WitnessOperator), c.findUnchosenData(), copied)
 	if finding == nil {
 		return nil
 	}
@@ -156,7 +167,7 @@ func (c *Cluster) judgeServingCluster(recorded *memberapi.Finding) *memberapi.Fi
 		copied = &memberapi.Finding{Kind: memberapi.FindingCopied, Witness: memberapi.WitnessVolumes}
 	}
 
-	finding := gravest(recorded, c.compareWithStore(cmp.Or(c.revisionAtColdStart(), c.HighestRevision())), copied)
+	finding := gravest(recorded, c.compareWithStore(cmp.Or(c.revisionAtColdStart(), c.HighestRevision())), c.findUnchosenData(), copied)
 	if finding == nil {
 		return nil
 	}

@@ -144,6 +144,8 @@ type PVC struct {
 	PendingExpansion string
 	// Version is the copy of Record.Version in an annotation.
 	Version string
+	// BootstrapState is what NamedState.Text was when the cluster formed on this set of volumes. It is empty if that is not recorded.
+	BootstrapState string
 }
 
 // Crash is an unplanned end of a member's container. The status keeps it, because a new pod knows nothing of it.

@@ -18,6 +18,8 @@ type Record struct {
 	Timeline timeline.Record
 	// Bootstrap is the bootstrap that forms or has formed the cluster, or nil.
 	Bootstrap *Bootstrap
+	// AwaitsDataChoice is true if this EtcdCluster has adopted volumes that lack Desired.NamedState. See Cluster.MustChooseData.
+	AwaitsDataChoice bool
 	// JoiningLearner is the last volume that was authorized to start as a learner, or nil.
 	JoiningLearner *JoiningLearner
 	// OutvotedMembers is the result of Observation.OutvotedMembers in the previous reconcile.

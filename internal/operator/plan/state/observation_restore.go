@@ -115,11 +115,10 @@ type BackupSource struct {
 	JobOutdated bool
 	// Retryable is true if the Job's failure is an outage of the store.
 	Retryable bool
-	// MayStartEmpty is true if the spec allows an empty cluster if there is no backup. StoreEmpty is true if the store
-	// has also answered that it has none.
-	MayStartEmpty, StoreEmpty bool
-	// LookAlikes is set only with StoreEmpty.
-	LookAlikes LookAlikes
+	// MayFindNoBackup is true if the Job searches the store, which may answer that it has no backup of the cluster.
+	MayFindNoBackup bool
+	// EmptyStore is nil unless the store has given that answer.
+	EmptyStore *EmptyStore
 	// State is the state of the Job.
 	State JobState
 	// Job is the name of the Job. PodProblem explains why its pod does not start, and Failure why it failed.
@@ -134,11 +133,11 @@ type BackupSource struct {
 	Timeline *timeline.Record
 }
 
-// LookAlikes describes the backups that a store has under the cluster's name in other namespaces.
-type LookAlikes struct {
-	// StoreName names the EtcdBackupStore.
-	StoreName string
-	// Orphans lists, for a message, those that the store's keys accept and whose cluster is known not to exist. It is empty if there are none.
+// EmptyStore is a store without a backup of the cluster. It may have look-alikes: backups under the cluster's name in other namespaces.
+type EmptyStore struct {
+	// StoreName names the EtcdBackupStore, and Directory is the URL under which the backups would be.
+	StoreName, Directory string
+	// Orphans lists, for a message, the look-alikes that the store's keys accept and whose cluster is known not to exist. It is empty if there are none.
 	Orphans string
 	// RecoverAdvice selects the newest of the orphans.
 	RecoverAdvice advice.Advice

@@ -53,7 +53,7 @@ spec:
       containers:
       - args:
         - '{"version":"v0.0.0-dev","timeout":86400000000000,"store":{"url":"s3://bucket/prefix","trustedPublicKeys":["-----BEGIN
-          PUBLIC KEY-----\nMCow\n-----END PUBLIC KEY-----\n"]},"paths":{"result":"/dev/termination-log","credentials":"/etc/quorate/store-credentials","age":"/etc/quorate/age","control":"/etc/quorate/control","scratch":"/scratch"},"cluster":{"namespace":"prod","name":"demo","uid":"","id":""},"selection":{"namespace":"prod","cluster":"old","at":"2026-01-31T12:00:00Z","exclude":["c01","nightly.u1"],"newCluster":"prod/demo"},"send":{"volumes":{"demo-0.demo-peers.prod.svc":"v0","demo-1.demo-peers.prod.svc":"v1","demo-2.demo-peers.prod.svc":"v2"},"findLookAlikes":true}}'
+          PUBLIC KEY-----\nMCow\n-----END PUBLIC KEY-----\n"]},"paths":{"result":"/dev/termination-log","credentials":"/etc/quorate/store-credentials","age":"/etc/quorate/age","control":"/etc/quorate/control","scratch":"/scratch"},"cluster":{"namespace":"prod","name":"demo","uid":"","id":""},"selection":{"namespace":"prod","cluster":"old","at":"2026-01-31T12:00:00Z","exclude":["c01","nightly.u1"],"newCluster":"prod/demo"},"send":{"volumes":{"demo-0.demo-peers.prod.svc":"v0","demo-1.demo-peers.prod.svc":"v1","demo-2.demo-peers.prod.svc":"v2"},"allowEmpty":true,"findLookAlikes":true}}'
         image: backup:v1
         imagePullPolicy: IfNotPresent
         name: send

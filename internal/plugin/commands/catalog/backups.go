@@ -110,5 +110,8 @@ func run(ctx context.Context, sess *session.Session, o options) error {
 			return err
 		}
 	}
+	if inv.BootstrapReads(source, store) && len(o.files) > 0 {
+		l.retainedPVCs = describeRetainedPVCs(ctx, sess, c)
+	}
 	return l.print(sess, o.format, time.Now())
 }

@@ -31,12 +31,12 @@ func predictWithoutBackup(ctx context.Context, jobs *storejob.Jobs, s storejob.S
 	case len(found.Orphans) > 0:
 		next := backuppod.AdviseOnOrphan(c, found.Orphans[0]).In(advice.Scope{Namespace: c.Namespace, Cluster: c.Name})
 		cure := fmt.Sprintf("store has backups with this name whose cluster does not exist: %s. %s", found.Describe(), next.Text)
-		if !policy.AllowsEmptyStart() {
-			return "would find no backup, and stop. The " + cure, nil
+		if policy.AllowsEmptyStart() {
+			cure += " An operator that may not read other namespaces would start empty instead."
 		}
-		return "would wait for a choice, because the " + cure + " An operator that may not read other namespaces would start empty instead.", nil
+		return "would wait for a choice, because the " + cure, nil
 	case !policy.AllowsEmptyStart():
-		return "would find no backup, and stop.", nil
+		return "would find no backup, and ask whether to start empty.", nil
 	case found.WasForbidden:
 		return "may wait for a choice. The store has backups with this name in a namespace that you may not read. " +
 			"It would start empty only if their cluster may still exist.", nil

@@ -27,8 +27,8 @@ func TestListPredictsEmptyStart(t *testing.T) {
 		{"StartEmpty", "running", "and start empty. The backups with this name in other namespaces have other keys, or their cluster exists."},
 		{"StartEmpty", "closed", "may wait for a choice."},
 		{"StartEmptyWithoutAsking", "lost", "would find no backup, and start empty."},
-		{"Fail", "running", "would find no backup, and stop."},
-		{"Fail", "lost", "and stop. The store has backups with this name whose cluster does not exist: lost/demo"},
+		{"Fail", "running", "would find no backup, and ask whether to start empty."},
+		{"Fail", "lost", "would wait for a choice, because the store has backups with this name whose cluster does not exist: lost/demo"},
 	} {
 		result := backupformat.Result{}
 		if test.lookAlike != "" {

@@ -36,6 +36,8 @@ type listing struct {
 	selector string
 	// withoutBackup ends that sentence if the cluster's bootstrap reads this store, and finds nothing.
 	withoutBackup string
+	// retainedPVCs follows that sentence if PVCs keep the bootstrap from reading the store. Otherwise it is empty.
+	retainedPVCs string
 }
 
 func listDeletionTimes(inv *storejob.Inventory, store *v1alpha1.EtcdBackupStore) map[backupformat.Name]time.Time {
@@ -93,6 +95,9 @@ func (l listing) print(sess *session.Session, format output.Format, now time.Tim
 		fmt.Fprintln(sess.ErrOut, l.selector, l.withoutBackup)
 	case l.selector != "" && len(l.Entries) > 0:
 		fmt.Fprintf(sess.ErrOut, "%s would find no backup.\n", l.selector)
+	}
+	if l.retainedPVCs != "" {
+		fmt.Fprintln(sess.ErrOut, l.retainedPVCs)
 	}
 	return err
 }
