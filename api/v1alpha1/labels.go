@@ -24,6 +24,10 @@ const (
 	LabelSchedule = GroupName + "/schedule"
 	// LabelDrill on the temporary EtcdCluster of a drill names the EtcdBackupSchedule that owns it.
 	LabelDrill = GroupName + "/drill"
+	// LabelReplacedBy is set by `kubectl quorate import` on the StatefulSet that it stops, and on the Services that it redirects. Its value
+	// is the new cluster's name. An admission policy rejects an update that starts that StatefulSet, or takes such a Service back.
+	// Remove the label to allow that.
+	LabelReplacedBy = GroupName + "/replaced-by"
 	// LabelCreatedBy has the value CreatedByPlugin on the auxiliary objects that `kubectl quorate` creates.
 	LabelCreatedBy = "app.kubernetes.io/created-by"
 )

@@ -70,6 +70,84 @@ metadata:
     app.kubernetes.io/managed-by: kustomize
     app.kubernetes.io/name: quorate
     app.kubernetes.io/part-of: quorate
+  name: quorate-protect-moves
+spec:
+  failurePolicy: Ignore
+  matchConditions:
+  - expression: oldObject.metadata.?labels['etcd.quorate.dev/replaced-by'].hasValue()
+    name: was-replaced
+  - expression: request.?options.?fieldManager.orValue('') != 'kubectl-quorate'
+    name: not-by-import
+  matchConstraints:
+    objectSelector:
+      matchExpressions:
+      - key: etcd.quorate.dev/replaced-by
+        operator: Exists
+    resourceRules:
+    - apiGroups:
+      - apps
+      apiVersions:
+      - v1
+      operations:
+      - UPDATE
+      resources:
+      - statefulsets
+    - apiGroups:
+      - ""
+      apiVersions:
+      - v1
+      operations:
+      - UPDATE
+      resources:
+      - services
+  validations:
+  - expression: '!variables.startsPods && !variables.takesServiceBack'
+    messageExpression: '''This update would '' + (variables.startsPods ? ''start''
+      : ''point the Service back at'') + '' the etcd that was moved to EtcdCluster
+      "'' + oldObject.metadata.labels[''etcd.quorate.dev/replaced-by''] + ''". Clients
+      could read old data, or lose their writes. '' + ''Remove the old etcd from Helm
+      or Git, as in https://github.com/quorate/quorate/blob/main/docs/after-move.md.
+      '' + ''To allow the update anyway, first run: kubectl label '' + request.resource.resource
+      + '' -n '' + request.namespace + '' '' + oldObject.metadata.name + '' etcd.quorate.dev/replaced-by-'''
+    reason: Forbidden
+  variables:
+  - expression: dyn(oldObject).spec
+    name: before
+  - expression: dyn(object).spec
+    name: after
+  - expression: request.kind.kind == 'StatefulSet' && variables.after.replicas > variables.before.replicas
+    name: startsPods
+  - expression: variables.after.?selector.orValue({})
+    name: selector
+  - expression: variables.selector.all(key, key.startsWith('etcd.quorate.dev/') ||
+      key == 'app.kubernetes.io/component' && variables.selector[key] == 'member')
+    name: selectsOnlyMembers
+  - expression: request.kind.kind == 'Service' && variables.selector != variables.before.?selector.orValue({})
+      && !variables.selectsOnlyMembers
+    name: takesServiceBack
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/component: api
+    app.kubernetes.io/managed-by: kustomize
+    app.kubernetes.io/name: quorate
+    app.kubernetes.io/part-of: quorate
+  name: quorate-protect-moves
+spec:
+  policyName: quorate-protect-moves
+  validationActions:
+  - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/component: api
+    app.kubernetes.io/managed-by: kustomize
+    app.kubernetes.io/name: quorate
+    app.kubernetes.io/part-of: quorate
   name: quorate-protect-volumes
 spec:
   failurePolicy: Ignore

@@ -3,6 +3,7 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
 - protect_cas.yaml
+- protect_moves.yaml
 - protect_volumes.yaml
 - retain_volumes.yaml
 - warn_wildcards.yaml
