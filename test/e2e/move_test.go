@@ -84,6 +84,7 @@ func TestMoveFromSubchart(t *testing.T) {
 	m.assertOldNamesServeTarget("applied")
 	app.verifyWithLock()
 
+	kubectl(t, "-n", m.namespace.name, "label", "service", oldName, v1alpha1.LabelReplacedBy+"-")
 	updateObject(m.namespace, oldName, &corev1.Service{}, func(s *corev1.Service) { s.Spec.Selector["app.kubernetes.io/instance"] = oldRelease })
 	m.runPlugin(m.command()...)
 	m.assertOldNamesServeTarget("repaired")

@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -420,6 +421,14 @@ func (f *fixture) run(args string) error {
 	return f.runWithInput(args, iotest.OneByteReader(strings.NewReader(f.stdin)))
 }
 
+// runAsScript runs the command without a terminal.
+func (f *fixture) runAsScript(args string) error {
+	stdin, err := os.Open(os.DevNull)
+	f.must(err)
+	defer stdin.Close()
+	return f.runWithInput(args, stdin)
+}
+
 func (f *fixture) runWithInput(args string, stdin io.Reader) (err error) {
 	ctx, cancel := context.WithTimeout(f.Context(), 3*time.Minute)
 	defer cancel()
@@ -496,6 +505,7 @@ func (f *fixture) requireRestored() {
 	if set := get[appsv1.StatefulSet](f, "old"); int(*set.Spec.Replicas) != len(f.etcd.Endpoints()) || len(set.Annotations) > 0 {
 		f.Errorf("the StatefulSet has %d replicas, and the annotations %v", *set.Spec.Replicas, set.Annotations)
 	}
+	f.requireReplacedBy("", get[appsv1.StatefulSet](f, "old"), get[corev1.Service](f, "old"), get[corev1.Service](f, "old-headless"))
 	get[corev1.PersistentVolumeClaim](f, "data-old-0")
 	service, headless := get[corev1.Service](f, "old").Spec, get[corev1.Service](f, "old-headless").Spec
 	if fmt.Sprint(service.Selector, headless.Selector) != "map[app:etcd] map[app:etcd]" || service.Ports[1].TargetPort.StrVal != "client" ||
@@ -541,6 +551,22 @@ func (f *fixture) requireRedirected() {
 	}
 	if selector := get[corev1.Service](f, "old-metrics").Spec.Selector; selector["app"] != "etcd" {
 		f.Errorf("a Service that is not for clients selects %v", selector)
+	}
+
+	f.requireReplacedBy("demo", get[corev1.Service](f, "old"), get[corev1.Service](f, "old-headless"))
+	f.requireReplacedBy("", get[corev1.Service](f, "old-metrics"))
+	if set := (&appsv1.StatefulSet{}); f.find("old", set) {
+		f.requireReplacedBy("demo", set)
+	}
+}
+
+// requireReplacedBy verifies the label by which the admission policy selects objects. An empty target stands for no label.
+func (f *fixture) requireReplacedBy(target string, objects ...client.Object) {
+	f.Helper()
+	for _, o := range objects {
+		if got, isSet := o.GetLabels()[v1alpha1.LabelReplacedBy]; got != target || isSet && target == "" {
+			f.Errorf("%T %s has the labels %v, and should be replaced by %q", o, o.GetName(), o.GetLabels(), target)
+		}
 	}
 }
 

@@ -59,9 +59,12 @@ writes of the old etcd, copies it again, stops it, and lets the new cluster acce
 command is killed, repeat it to continue, or add --undo to return to the old etcd. If it ends while writes are paused,
 its exit code is 3.
 
+A repeated command may find an old etcd that does not answer, or that may have accepted writes since the copy. It then
+asks whether to give that etcd up. --yes does not answer that question, but --discard-source-writes does.
+
 STATEFULSET is an etcd in this namespace. Its Services will lead to the new cluster, and its volumes are kept. The root
-password is read from the Secret of the Bitnami chart, or from --etcd-password-secret. If Helm or another tool later
-starts the old etcd again or resets its Services, repeat the command to repair that.
+password is read from the Secret of the Bitnami chart, or from --etcd-password-secret. An admission policy then refuses
+updates that start the old etcd or reset its Services. If that happens anyway, repeat the command to repair it.
 
 --external takes any etcd that pods can reach. The Secret has the key endpoints, and as needed ca.crt, tls.crt, tls.key,
 username and password. You redirect the applications and stop that etcd when the command asks for it.

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/commands/importer/source"
@@ -19,7 +20,7 @@ import (
 // repairCommand is the operator's advice, which has neither credentials nor --yes.
 const repairCommand = "old --into demo"
 
-// redeploy does what `helm upgrade` does to the old release.
+// redeploy does what `helm upgrade` does to the old release, if no admission policy refuses it.
 func (f *fixture) redeploy() {
 	f.editSet(func(s *appsv1.StatefulSetSpec) { s.Replicas = new(int32(1)) })
 	service, headless := get[corev1.Service](f, "old"), get[corev1.Service](f, "old-headless")
@@ -74,6 +75,20 @@ func TestRepair(t *testing.T) {
 	f.must(f.api.Delete(t.Context(), get[appsv1.StatefulSet](f, "old"))) // as when a subchart is disabled
 	f.must(f.run(repairCommand))
 	f.requireRedirected()
+}
+
+// TestRepairAddsLabels repeats the command of a move that an earlier release has made. That needs no consent.
+func TestRepairAddsLabels(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, "a")
+	f.must(f.run(importStatefulSet))
+	for _, o := range []client.Object{get[appsv1.StatefulSet](f, "old"), get[corev1.Service](f, "old"), get[corev1.Service](f, "old-headless")} {
+		o.SetLabels(nil)
+		f.must(f.api.Update(t.Context(), o))
+	}
+
+	f.must(f.runAsScript(repairCommand))
+	f.requireRepaired()
 }
 
 // TestRepairWithoutAnnotation replaces the target by its manifest from Git.
@@ -136,6 +151,7 @@ func TestPrintOldNames(t *testing.T) {
 	f.must(f.api.Delete(t.Context(), get[corev1.Service](f, "old-headless")))
 	f.must(f.run(args))
 	f.requireOutput("example.com/internal", "loadBalancerClass: private", "clusterIP: None", "hostname: old-0", "namespace: prod")
+	f.requireOutput(v1alpha1.LabelReplacedBy + ": demo")
 	if out := fmt.Sprint(f.sess.Out); !strings.HasPrefix(out, "---\n") || strings.Contains(out, "meta.helm.sh") || strings.Count(out, "\nkind: ") != 4 {
 		t.Errorf("the output is:\n%s", out)
 	}

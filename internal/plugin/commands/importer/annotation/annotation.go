@@ -1,4 +1,4 @@
-// Package annotation stores the state of a move as JSON in the annotations of Kubernetes objects.
+// Package annotation stores the state of a move in the metadata of Kubernetes objects, mostly as JSON in their annotations.
 package annotation
 
 import (
@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// FieldOwner is the manager of all that a move writes.
+// FieldOwner is the manager of all that a move writes. config/crd/policy/protect_moves.yaml admits its updates.
 const FieldOwner = client.FieldOwner(v1alpha1.CreatedByPlugin)
 
 // ErrOutdated means that a write was not made, because its object is no longer what the decision has seen.
@@ -38,6 +38,15 @@ func Read[T any](o metav1.Object, key string) (value T) {
 func Write(o metav1.Object, key string, value any) {
 	text, _ := json.Marshal(value)
 	o.SetAnnotations(labels.Merge(o.GetAnnotations(), labels.Set{key: string(text)}))
+}
+
+// SetReplacedBy sets the label by which an admission policy keeps a deployment from reverting a move. An empty target removes it.
+func SetReplacedBy(o metav1.Object, target string) {
+	if target == "" {
+		delete(o.GetLabels(), v1alpha1.LabelReplacedBy)
+		return
+	}
+	o.SetLabels(labels.Merge(o.GetLabels(), labels.Set{v1alpha1.LabelReplacedBy: target}))
 }
 
 // Swap patches an object as it was observed, and returns the result. After a conflict, it reads the object again, and

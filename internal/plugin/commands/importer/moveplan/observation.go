@@ -45,6 +45,9 @@ func (c Claim) Record() Record {
 	return Record{Fence: c.Fence, IsFenced: true, Auth: c.Auth, Revision: c.Revision}
 }
 
+// KeepsSourceDown reports whether the move has stopped the source, and no undo wants it to run again.
+func (c Claim) KeepsSourceDown() bool { return c.Revision != 0 && !c.Undoing && !c.Canceled }
+
 // Target is the EtcdCluster that has the name of the move's target. It may belong to another move, or to none.
 type Target struct {
 	// ID is the fence that follows from the cluster's UID. It is zero if no cluster has the name. It differs from Record.Fence

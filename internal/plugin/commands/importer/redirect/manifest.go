@@ -10,12 +10,14 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/oldnames"
+	"github.com/quorate/quorate/internal/plugin/commands/importer/annotation"
 )
 
 // FormatManifest returns the YAML documents that create the redirected Services again.
 func FormatManifest(ctx context.Context, api client.Client, target *v1alpha1.EtcdCluster, old oldnames.Record) (manifest string, _ error) {
 	for _, s := range old.Services {
 		s.Namespace = target.Namespace // The kubectl that reads the pipe has its own default.
+		annotation.SetReplacedBy(&s, target.Name)
 		manifest += FormatObject("v1", "Service", s.ObjectMeta, map[string]any{"spec": s.Spec})
 		if len(s.Spec.Selector) > 0 {
 			continue

@@ -37,6 +37,9 @@ type Service struct {
 	// Port is the port for clients.
 	Port     corev1.ServicePort `json:"port"`
 	Redirect Method             `json:"redirect,omitempty"`
+
+	// replacedBy names the target while the Service should lead there. It is empty in a claim.
+	replacedBy string
 }
 
 // toolAnnotation matches the annotations by which a deployment tool would claim a Service for the old release.
@@ -82,7 +85,7 @@ type Outcome struct {
 // Apply leads the old Services to the target.
 func Apply(ctx context.Context, api client.Client, target *v1alpha1.EtcdCluster, old oldnames.Record) (outcome Outcome, _ error) {
 	for _, want := range old.Services {
-		s := Service{Name: want.Name, Selector: want.Spec.Selector, Port: clientPortOf(want)}
+		s := Service{Name: want.Name, Selector: want.Spec.Selector, Port: clientPortOf(want), replacedBy: target.Name}
 		if len(s.Selector) > 0 {
 			if err := patchService(ctx, api, target.Namespace, s); err != nil {
 				return outcome, err
@@ -127,7 +130,8 @@ func Restore(ctx context.Context, api client.Client, namespace string, services 
 	return nil
 }
 
-// patchService sets the selector of a Service, the target of its port for clients, and publishNotReadyAddresses. A deleted Service is ignored.
+// patchService sets the selector of a Service, the target of its port for clients, publishNotReadyAddresses, and the label for the
+// admission policy. A deleted Service is ignored.
 func patchService(ctx context.Context, api client.Client, namespace string, s Service) error {
 	service := &corev1.Service{}
 	if err := api.Get(ctx, client.ObjectKey{Namespace: namespace, Name: s.Name}, service); err != nil {
@@ -135,6 +139,7 @@ func patchService(ctx context.Context, api client.Client, namespace string, s Se
 	}
 
 	before := service.DeepCopy()
+	annotation.SetReplacedBy(service, s.replacedBy)
 	service.Spec.Selector, service.Spec.PublishNotReadyAddresses = s.Selector, s.PublishNotReady
 	for i, p := range service.Spec.Ports {
 		if p.Port == s.Port.Port {

@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/external"
 	"github.com/quorate/quorate/internal/lib/podsettings"
+	"github.com/quorate/quorate/internal/plugin/commands/importer/annotation"
 	"github.com/quorate/quorate/internal/plugin/commands/importer/moveplan"
 	"github.com/quorate/quorate/internal/plugin/commands/importer/redirect"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
@@ -134,7 +135,7 @@ func (s *StatefulSet) NewClaim(ctx context.Context, target *v1alpha1.EtcdCluster
 
 // WriteClaim implements Controller. Only an EtcdCluster has a status that could show the command.
 func (s *StatefulSet) WriteClaim(ctx context.Context, claim Claim, _ string) error {
-	return s.swap(ctx, claim, func(*appsv1.StatefulSet) {})
+	return s.write(ctx, claim, func(*appsv1.StatefulSet) {})
 }
 
 // Stop implements Controller.
@@ -151,12 +152,25 @@ func (s *StatefulSet) Stop(ctx context.Context, claim Claim, _ string) error {
 			return err
 		}
 	}
-	return s.swap(ctx, claim, func(set *appsv1.StatefulSet) { set.Spec.Replicas = new(int32(0)) })
+	return s.write(ctx, claim, func(set *appsv1.StatefulSet) { set.Spec.Replicas = new(int32(0)) })
 }
 
 // Start implements Controller.
 func (s *StatefulSet) Start(ctx context.Context, claim Claim, _ string) error {
-	return s.swap(ctx, claim, func(set *appsv1.StatefulSet) { set.Spec.Replicas = &claim.Replicas })
+	return s.write(ctx, claim, func(set *appsv1.StatefulSet) { set.Spec.Replicas = &claim.Replicas })
+}
+
+// write keeps the label for the admission policy in step with the claim.
+func (s *StatefulSet) write(ctx context.Context, claim Claim, change func(*appsv1.StatefulSet)) error {
+	replacedBy := ""
+	if claim.KeepsSourceDown() {
+		replacedBy = claim.Name
+	}
+
+	return s.swap(ctx, claim, func(set *appsv1.StatefulSet) {
+		annotation.SetReplacedBy(set, replacedBy)
+		change(set)
+	})
 }
 
 // DeletePods implements Controller.

@@ -27,7 +27,9 @@ func (s *StatefulSet) Preview(ctx context.Context, target *v1alpha1.EtcdCluster,
 	for _, service := range plan.services {
 		preview.Changes = append(preview.Changes, fmt.Sprintf("Service %s %s.", service.Name, s.describeRedirection(service, target.Name)))
 	}
-	preview.Changes = append(preview.Changes, fmt.Sprintf("StatefulSet %s stops accepting writes, is annotated, and is scaled to 0. Its PVCs stay.", s.etcd.Name))
+	preview.Changes = append(preview.Changes, fmt.Sprintf("StatefulSet %s stops accepting writes, is annotated, and is scaled to 0. Its PVCs stay.", s.etcd.Name),
+		fmt.Sprintf("The StatefulSet and the redirected Services get the label %s. Quorate's admission policy then refuses updates that revert the move.",
+			v1alpha1.LabelReplacedBy))
 
 	isAnyRedirected := slices.ContainsFunc(plan.services, func(service redirect.Service) bool { return service.Redirect != "" })
 	switch {
@@ -62,7 +64,7 @@ func (s *StatefulSet) describeRedirection(service redirect.Service, target strin
 
 func (s *StatefulSet) describeRisks() []string {
 	notes := []string{"Pause any tool that manages " + s.etcd.Name + ", and any job that runs `etcdctl alarm disarm`. " +
-		"`helm upgrade` would start the old etcd again, and reset its Services. Repeating this command repairs that."}
+		"After the move, `helm upgrade` fails until you remove the old etcd from its release."}
 	if cause := s.RestartObstacle(); cause != "" {
 		notes = append(notes, "--undo works only until the old pods stop, because "+cause+".")
 	}
