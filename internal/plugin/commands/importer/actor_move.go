@@ -60,7 +60,7 @@ func (a *actor) moveHandlers() handlers {
 		moveplan.RecordFence:     a.recordFence,
 		moveplan.RaiseFence:      a.raiseFence,
 		moveplan.AwaitCopy:       wait(pauseLimit, fmt.Sprintf("The last copy has not finished. Its --pause-limit is %s", pauseLimit), a.followTarget()),
-		moveplan.AskToGiveUp:     say.askToGiveUp,
+		moveplan.AskToGiveUp:     func(ctx context.Context) error { return say.askToGiveUp(ctx, a.step.Consent) },
 		moveplan.RecordCopy: func(ctx context.Context) error {
 			return a.target.writeRecord(ctx, a.step.Record, func(*record, *v1alpha1.EtcdCluster) {})
 		},
@@ -77,7 +77,7 @@ func (a *actor) moveHandlers() handlers {
 		moveplan.RefreshServices:  a.refreshServices,
 		moveplan.RemoveRecord:     a.removeRecord,
 
-		moveplan.AskToRepair:   func(ctx context.Context) error { return say.askToRepair(ctx, a.step.IsHarmless) },
+		moveplan.AskToRepair:   func(ctx context.Context) error { return say.askToRepair(ctx, a.step.Consent) },
 		moveplan.RenewOldNames: a.writeOldNames,
 		moveplan.RenewClaim:    a.renewClaim,
 	}

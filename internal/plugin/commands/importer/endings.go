@@ -28,6 +28,8 @@ func (n narrator) end(ctx context.Context, why moveplan.Reason) error {
 		return n.printLastSteps(context.WithoutCancel(ctx), why)
 	case moveplan.RolledBack:
 		return n.endRolledBack(ctx)
+	case moveplan.NotGivenUp:
+		return n.endNotGivenUp(ctx)
 	case moveplan.NotStopped:
 		n.sess.PrintLinef(n.sess.Out, "\nThen continue: %s --source-stopped\nTo go back instead: %s", n.options.command, n.undoCommand())
 		return exit.Errorf(exit.Stalled, "writes stay paused until you continue or go back")
@@ -55,6 +57,26 @@ func (n narrator) exitCode(ctx context.Context, err error) int {
 		return exit.Stalled
 	}
 	return exit.Code(err)
+}
+
+// endNotGivenUp names each way forward, because the same command would end here again unless the source changes.
+func (n narrator) endNotGivenUp(ctx context.Context) error {
+	command := n.options.command
+	text := fmt.Sprintf("not confirmed, so %s was not stopped. --yes does not give up an etcd that may have writes that %s lacks.", n.sourceName(), n.targetName())
+	if n.state.AreWritesPaused() {
+		text += fmt.Sprintf(" %s accepts no writes until you continue.", n.targetName())
+	}
+
+	if n.silence != nil {
+		text += "\nIf it is only starting or unreachable, continue once it answers: " + command
+	}
+	text += "\nTo continue and lose those writes: " + command + " --discard-source-writes"
+	if n.goal == moveplan.Finish && !n.state.OwnClaim().Open {
+		text += "\nTo go back: " + n.undoCommand()
+	}
+
+	err := exit.Errorf(exit.NotConfirmed, "%s", text)
+	return exit.Errorf(n.exitCode(ctx, err), "%w", err)
 }
 
 func (n narrator) endRolledBack(ctx context.Context) error {

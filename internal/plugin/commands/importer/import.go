@@ -29,6 +29,7 @@ type importOptions struct {
 	userID     int64
 
 	prepare, undo, sourceStopped, printOldNames bool
+	discardSourceWrites                         bool
 	pauseLimit, timeout                         time.Duration
 	confirmation                                session.ConfirmOptions
 	// command is the command line that continues this import, and undoCommand the one that goes back.
@@ -90,6 +91,8 @@ func (o *importOptions) addFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&o.prepare, "prepare", false, "stop after the rehearsal; the old etcd is not changed")
 	flags.BoolVar(&o.undo, "undo", false, "delete the new cluster unless it has accepted writes, and return to the old etcd")
 	flags.BoolVar(&o.sourceStopped, "source-stopped", false, "with --external: confirm that you have stopped every member of the old etcd")
+	flags.BoolVar(&o.discardSourceWrites, "discard-source-writes", false,
+		"when you repeat the command: give up the old etcd even if it may have writes that the new cluster lacks")
 	flags.BoolVar(&o.printOldNames, "print-old-names", false, "after a move: only print a manifest with the redirected Services of the old etcd")
 	flags.DurationVar(&o.pauseLimit, "pause-limit", 0, "cancel if the last copy takes longer; by default three times the expected pause, at least 2m")
 	flags.DurationVar(&o.timeout, "timeout", 0, "how long to wait for each other step, such as 5m; 0 means no limit")
@@ -147,6 +150,7 @@ func (o *importOptions) validate(flags *pflag.FlagSet) error {
 		{o.file == "", "-f FILE describes the new cluster", []string{"labels", "annotations", "run-as-user"}},
 		{o.secret == "", "the Secret of --external has the credentials", []string{"etcd-user", "etcd-password-secret", "tls-secret"}},
 		{o.from == "" || o.credentials.PasswordSecret != "", "name an EtcdUser's Secret with --tls-secret, or add --etcd-password-secret", []string{"etcd-user"}},
+		{!o.undo && !o.prepare && !o.printOldNames, "this command gives up no etcd", []string{"discard-source-writes"}},
 		{o.secret != "", "it needs --external", []string{"image"}},
 		{o.from != "", "it needs --from", []string{"endpoints"}},
 	} {

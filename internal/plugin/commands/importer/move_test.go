@@ -410,6 +410,7 @@ func TestFailures(t *testing.T) {
 		"its own Kubernetes":  {importStatefulSet, put("/registry/pods/prod/old-0"), exit.Usage, "of this Kubernetes"},
 		"target's Kubernetes": {importStatefulSet, put("/registry/secrets/prod/demo-import"), exit.Usage, "of this Kubernetes"},
 		"early confirmation":  {importExternal + " --source-stopped", func(*fixture) {}, exit.Usage, "Remove --source-stopped"},
+		"undo gives up":       {importStatefulSet + " --undo --discard-source-writes", func(*fixture) {}, exit.Usage, "does not apply"},
 		"declined":            {"old --into demo", func(f *fixture) { f.stdin = "no\n" }, exit.NotConfirmed, "demo is deleted"},
 		"ResourceQuota": {importExternal, func(f *fixture) {
 			f.create(&corev1.ResourceQuota{ObjectMeta: named("team"), Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{"services": resource.MustParse("1")}}})

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/internal/plugin/commands/importer/moveplan"
+	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
@@ -24,8 +25,8 @@ func (n narrator) askToMove(ctx context.Context) error {
 	return n.confirm(ctx, preview)
 }
 
-func (n narrator) askToGiveUp(ctx context.Context) error {
-	return n.confirm(ctx, n.describeStop(n.state.CopiedRevision()))
+func (n narrator) askToGiveUp(ctx context.Context, consent moveplan.Consent) error {
+	return n.obtainConsent(ctx, consent, n.describeStop(n.state.CopiedRevision()))
 }
 
 // askToStop does not take --yes for an answer.
@@ -61,15 +62,29 @@ func (n narrator) askToUndo(ctx context.Context) error {
 		n.sourceName(), n.targetName()))
 }
 
-func (n narrator) askToRepair(ctx context.Context, isHarmless bool) error {
+func (n narrator) askToRepair(ctx context.Context, consent moveplan.Consent) error {
 	description := fmt.Sprintf("The Services of %s will lead to %s.", n.sourceName(), n.targetName())
 	if n.state.Run.Inspection.IsDone {
 		description = n.describeStop(n.state.Run.Record.Revision) + "\n" + description
 	}
+	return n.obtainConsent(ctx, consent, description)
+}
 
+// obtainConsent asks, unless a flag gives that kind of consent. It returns nil for --dry-run and --prepare, which the plan ends.
+func (n narrator) obtainConsent(ctx context.Context, consent moveplan.Consent, description string) error {
 	options := n.options.confirmation
-	options.Yes, options.DryRun = options.Yes || isHarmless, options.DryRun || n.options.prepare
+	options.DryRun = options.DryRun || n.options.prepare
+	switch consent {
+	case moveplan.Implied:
+		options.Yes = true
+	case moveplan.Explicit:
+		options.Yes = n.options.discardSourceWrites
+	}
+
 	_, err := n.sess.Confirm(ctx, options, description)
+	if consent == moveplan.Explicit && exit.Code(err) == exit.NotConfirmed {
+		return stepFailure(moveplan.NotGivenUp)
+	}
 	return err
 }
 
@@ -89,7 +104,7 @@ func (n narrator) describeStop(copied int64) string {
 		text = fmt.Sprintf("%s no longer refuses writes, and may have accepted writes that %s lacks.", source, target)
 	}
 
-	text += "\nIt will be stopped, and its writes are not copied. If you need them, answer no, and save them with `etcdctl snapshot save`."
+	text += "\nIt will be stopped, and its writes are not copied. If you need them, first save them with `etcdctl snapshot save`."
 	if obstacle := n.source.RestartObstacle(); obstacle != "" {
 		text += " It cannot start again, because " + obstacle + "."
 	}

@@ -65,10 +65,11 @@ func TestRepair(t *testing.T) {
 	f.redeploy()
 	f.disarm()
 	f.requireWritable(true)
-	plugintest.RequireExitCode(t, f.run(repairCommand), exit.NotConfirmed, "nothing was done")
+	plugintest.RequireExitCode(t, f.run(repairCommand), exit.NotConfirmed, "old was not stopped")
 	f.requireOutput("old has accepted writes that demo lacks")
 	get[corev1.Pod](f, "old-0")
-	f.must(f.run(repairCommand + " --yes"))
+	f.stdin = "yes\n"
+	f.must(f.run(repairCommand))
 	f.requireRepaired()
 
 	f.redeploy()

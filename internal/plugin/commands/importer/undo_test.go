@@ -246,7 +246,7 @@ func TestSourceReturnsEmpty(t *testing.T) {
 		f.stdin = "no\n"
 		plugintest.RequireExitCode(t, f.run("old --into demo"), exit.Stalled, "not confirmed", "To continue")
 		f.requireOutput("has started without its data")
-		f.must(f.run(importStatefulSet))
+		f.must(f.run(importStatefulSet + " --discard-source-writes"))
 		f.requireOpen()
 		f.requireRedirected()
 	}
@@ -293,7 +293,7 @@ func TestEmptySourceCatchesUp(t *testing.T) {
 	plugintest.RequireExitCode(t, f.run("old --into demo"), exit.Stalled, "not confirmed", "To continue")
 	f.requireOutput("has accepted writes that demo lacks")
 	plugintest.RequireExitCode(t, f.run(importStatefulSet+" --undo"), exit.Stalled, "may have lost its data", "To finish the move")
-	f.must(f.run(importStatefulSet))
+	f.must(f.run(importStatefulSet + " --discard-source-writes"))
 	f.requireOpen()
 	f.requireRedirected()
 }

@@ -101,13 +101,14 @@ func (w *world) act(r *run) moveplan.Result {
 	return w.writeObjects(r)
 }
 
-// answer is a user who confirms, unless the question warns of writes that the source really has, or can still get.
+// answer is a user who confirms, unless the question warns of writes that the source really has, or can still get. Any other
+// question gets the answer of --yes.
 func (w *world) answer(r *run) moveplan.Result {
 	mayLoseWrites := w.source.hasData && (w.source.revision > r.state.CopiedRevision() || w.source.fences == 0)
-	switch action := r.step.Action; {
-	case (action == moveplan.AskToGiveUp || action == moveplan.AskToRepair) && mayLoseWrites && !r.step.IsHarmless:
-		return moveplan.Result{Failure: moveplan.Declined}
-	case action == moveplan.AskToStop && w.source.isRunning:
+	switch {
+	case r.step.Consent == moveplan.Explicit && mayLoseWrites:
+		return moveplan.Result{Failure: moveplan.NotGivenUp}
+	case r.step.Action == moveplan.AskToStop && w.source.isRunning:
 		return moveplan.Result{Failure: moveplan.NotStopped}
 	}
 	return moveplan.Result{}

@@ -28,7 +28,7 @@ func fail(s State, cause Reason) Step {
 	isWorthKeeping := cause == Declined && !s.Did(CreateTarget) || s.Run.FailedAction == Connect || !record.IsFenced && s.Target.HasUnusableCA
 
 	switch {
-	case record.Fence == 0, isWorthKeeping:
+	case record.Fence == 0, isWorthKeeping, cause == NotGivenUp: // The target may have the only copy.
 		return end(cause)
 	case record.Revision == 0, cause.isSourceChange():
 		return Step{Action: Cancel, Reason: cause}
@@ -137,7 +137,7 @@ func verifyCopy(s State) Step {
 	case !inspection.IsDone:
 		return do(Inspect)
 	case mayHaveLostData && !hasWatchedSource:
-		return do(AskToGiveUp)
+		return Step{Action: AskToGiveUp, Consent: Explicit}
 	case !inspection.HasAnswered:
 		return fail(s, SourceSilent)
 	case inspection.FindChange(s.Run.Record) != "":

@@ -122,6 +122,9 @@ type Source struct {
 	AwaitsReadiness bool
 }
 
+// isRunning reports whether the spec of a managed source asks for pods.
+func (s Source) isRunning() bool { return s.Control == Managed && !s.IsStopped }
+
 // Permits reports whether a write of the claim that was decided on s may be applied to current.
 func (s Source) Permits(current Source) bool {
 	return s.Claim == current.Claim && s.Generation == current.Generation && s.IsStopped == current.IsStopped

@@ -26,6 +26,8 @@ const (
 	CleanupFailed Reason = "CleanupFailed"
 	// Declined means that the user has not confirmed a question.
 	Declined Reason = "Declined"
+	// NotGivenUp is Declined for a question that needs Explicit consent.
+	NotGivenUp Reason = "NotGivenUp"
 	// NotStopped means that the user has not confirmed the stop of an external source, and StillAnswers that a member contradicts it.
 	NotStopped   Reason = "NotStopped"
 	StillAnswers Reason = "StillAnswers"

@@ -3,7 +3,6 @@ package moveplan
 // repair stops the source of a completed move again, and leads its Services to the target.
 func repair(s State) Step {
 	oldNames, inspection := s.Target.OldNames, s.Run.Inspection
-	isRunning := s.Source.Control == Managed && !s.Source.IsStopped
 
 	switch {
 	case !s.hasSameCluster():
@@ -12,11 +11,10 @@ func repair(s State) Step {
 		return end(HasMoved)
 	case oldNames.IsOfOtherSource:
 		return end(SourceReplaced)
-	case !s.Did(AskToRepair) && isRunning && !inspection.IsDone:
+	case !s.Did(AskToRepair) && s.Source.isRunning() && !inspection.IsDone:
 		return do(Inspect)
 	case !s.Did(AskToRepair):
-		hasNoNewWrites := !isRunning || inspection.IsAt(s.Run.Record.Revision)
-		return Step{Action: AskToRepair, IsHarmless: hasNoNewWrites && !oldNames.IsFromClaim}
+		return Step{Action: AskToRepair, Consent: findRepairConsent(s)}
 	case s.Run.DryRun, s.Run.Prepare:
 		return end(Previewed)
 	case !s.Did(RenewOldNames):
@@ -30,6 +28,17 @@ func repair(s State) Step {
 		return do(RefreshServices)
 	}
 	return end(Repaired)
+}
+
+func findRepairConsent(s State) Consent {
+	mayHaveNewWrites := s.Source.isRunning() && !s.Run.Inspection.IsAt(s.Run.Record.Revision)
+	switch {
+	case mayHaveNewWrites:
+		return Explicit
+	case s.Target.OldNames.IsFromClaim:
+		return Ordinary
+	}
+	return Implied
 }
 
 func stopSourceAgain(s State) (_ Step, isDue bool) {

@@ -195,7 +195,7 @@ func (s *State) remember(step Step, result Result) {
 	case AskToMove:
 		r.MayCancelFenced = true
 	case AskToRepair:
-		r.HasAskedToStopSource = s.Source.Control == Managed && !s.Source.IsStopped
+		r.HasAskedToStopSource = s.Source.isRunning()
 	case AskToUndo:
 		r.Mode, r.IsFenceAbandoned, r.Record = Undoing, r.Record.Fence == 0, step.Record
 	case BeginUndo:

@@ -10,9 +10,22 @@ type Step struct {
 	Claim  Claim
 	// WatchesSource asks to inspect the source during the step, and to fail the step if Inspection.FindChange finds a change.
 	WatchesSource bool
-	// IsHarmless is set for a question that needs no answer, because nothing can be lost.
-	IsHarmless bool
+	// Consent is set for AskToGiveUp and AskToRepair. Other steps have the zero value.
+	Consent Consent
 }
+
+// Consent is the kind of answer that a question needs.
+type Consent uint8
+
+const (
+	// Ordinary consent is also given by --yes.
+	Ordinary Consent = iota
+	// Implied consent needs no answer, because nothing can be lost.
+	Implied
+	// Explicit consent gives up a source that may have accepted writes, or still accepts them. --yes never gives it, because a
+	// script has passed that flag before the state arose.
+	Explicit
+)
 
 // Action is what a step does.
 type Action uint8
@@ -60,7 +73,7 @@ const (
 	RecordFence
 	RaiseFence
 	AwaitCopy
-	// AskToGiveUp asks whether to stop a source that cannot show that it is unchanged.
+	// AskToGiveUp asks whether to stop a source that cannot show that it is unchanged. It fails with NotGivenUp unless the user agrees.
 	AskToGiveUp
 	RecordCopy
 

@@ -23,6 +23,7 @@ import (
 //
 //	until=Action              stop before that action. Unless it is resumed, the command was killed there
 //	fail=Action               let that action fail. lose=Action gives it its effect first, and decline=Action answers no
+//	yes                       answer as a script with --yes does
 //	as=b                      use a second terminal
 //	quiet                     print only the last line and the state
 //
@@ -124,13 +125,15 @@ func (w *world) tell(t *testing.T, d *datadriven.TestData, r *run) string {
 }
 
 func (w *world) takeStoryStep(t *testing.T, d *datadriven.TestData, r *run) (result moveplan.Result) {
-	switch r.step.Action.String() {
-	case argument(t, d, "decline"):
+	switch action := r.step.Action.String(); {
+	case d.HasArg("yes") && r.step.Consent == moveplan.Explicit:
+		result.Failure = moveplan.NotGivenUp
+	case action == argument(t, d, "decline"):
 		result.Failure = moveplan.Declined
-	case argument(t, d, "lose"):
+	case action == argument(t, d, "lose"):
 		w.act(r)
 		result = failed
-	case argument(t, d, "fail"):
+	case action == argument(t, d, "fail"):
 		result = failed
 	default:
 		return w.takeStep(r, moveplan.Next)
