@@ -84,6 +84,7 @@ func (a *actor) moveHandlers() handlers {
 }
 
 func (a *actor) createTarget(ctx context.Context) error {
+	narrator{a.move}.printAuthChange()
 	if err := a.target.shareCredentials(ctx, a.source.JobSecret(), nil); err != nil {
 		return err
 	}

@@ -172,6 +172,10 @@ func (n narrator) printLastSteps(ctx context.Context, why moveplan.Reason) error
 		steps[0] = "Apply the other objects of your file, such as a store and a schedule. Only its EtcdCluster was created."
 	}
 	first, last := n.source.LastSteps(c, n.options.command)
+	hasTurnedAuthOn := n.goal == moveplan.Finish && c.Spec.Auth.IsEnabled() && !n.state.Run.Record.Auth.Enabled
+	if hasTurnedAuthOn {
+		first = append(first, "Authentication is on, so applications without a user fail. Give each an EtcdUser: "+output.DocsURL("users.md"))
+	}
 
 	left := formatList("Steps that are left", slices.Concat(first, steps, last))
 	n.sess.PrintLinef(n.sess.Out, "\n%s has moved to %s%s.%s", n.sourceName(), c.Name, outcome, left)

@@ -50,6 +50,17 @@ func (n narrator) printDryRun(ctx context.Context) error {
 	return n.confirm(ctx, preview+"\nTo measure the pause of writes, and check the certificates, use --prepare.")
 }
 
+// printAuthChange tells the user before anything is created, because the cure is another manifest. The preview repeats it.
+func (n narrator) printAuthChange() {
+	auth := n.source.DescribeAuthChange(n.planned)
+	for _, clients := range auth.LockedOut {
+		n.sess.PrintLinef(n.sess.Out, "Clients that cannot continue with this manifest: %s", clients)
+	}
+	for _, note := range auth.Notes {
+		n.sess.PrintLinef(n.sess.Out, "%s", note)
+	}
+}
+
 func (n narrator) printPrepared(ctx context.Context) error {
 	preview, err := n.previewRehearsed(ctx)
 	if err == nil {
@@ -70,7 +81,8 @@ func (n narrator) preview(ctx context.Context, target *v1alpha1.EtcdCluster, isC
 		return "", err
 	}
 
-	old := n.source.Etcd()
+	old, auth := n.source.Etcd(), n.source.DescribeAuthChange(target)
+	p.Clients, p.Notes = append(p.Clients, auth.LockedOut...), append(p.Notes, auth.Notes...)
 	if old.HasAuth {
 		p.Clients = append(p.Clients, "Clients that log in again only by a timer, such as APISIX, fail until then, because old tokens end. Restart them.")
 	}

@@ -89,17 +89,6 @@ func (e *Etcd) adviseNewAddress(target *v1alpha1.EtcdCluster) []string {
 	return []string{"Lead the applications to " + e.DescribeAddress(target) + "."}
 }
 
-// describeAuthChange returns the clients that the target's spec.auth locks out.
-func (e *Etcd) describeAuthChange(target *v1alpha1.EtcdCluster) []string {
-	switch auth := target.Spec.Auth; {
-	case auth.IsEnabled() && !e.HasAuth:
-		return []string{"Clients without a user, because spec.auth.mode turns authentication on."}
-	case auth.IsManaged() && !auth.IsEnabled() && e.HasAuth:
-		return []string{"Clients that have only a password, because spec.auth.mode turns authentication off."}
-	}
-	return nil
-}
-
 func parseCertificates(text []byte) (certificates []*x509.Certificate) {
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
 		if c, err := x509.ParseCertificate(block.Bytes); err == nil {

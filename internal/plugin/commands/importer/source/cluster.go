@@ -106,15 +106,9 @@ func (c *Cluster) AdaptBootstrap(bootstrap *v1alpha1.Bootstrap) {
 
 // Preview implements Preparer.
 func (c *Cluster) Preview(_ context.Context, target *v1alpha1.EtcdCluster, _ bool) (Preview, error) {
-	lockedOut := c.etcd.describeAuthChange(target)
-	if target.Spec.Auth.IsManaged() && c.object.Spec.Auth.IsManaged() {
-		lockedOut = []string{"Clients of the old EtcdUsers, whose users the new cluster deletes because it has spec.auth.mode. " +
-			"Remove that field to keep them until they have new credentials."}
-	}
-
 	return Preview{
 		Changes: []string{fmt.Sprintf("EtcdCluster %s stops accepting writes, is annotated, and is hibernated. Its volumes stay.", c.etcd.Name)},
-		Clients: append([]string{c.etcd.describeLostAddress(target)}, lockedOut...),
+		Clients: []string{c.etcd.describeLostAddress(target)},
 		Notes:   []string{"Pause any tool that manages the old EtcdCluster. Its schedules and EtcdUsers do not move."},
 	}, nil
 }

@@ -168,7 +168,6 @@ func (e *External) Preview(ctx context.Context, target *v1alpha1.EtcdCluster, is
 	if obstacle, _ := e.etcd.findClientObstacle(ctx, e.destination.Session, e.secret, target, isCreated); obstacle != "" {
 		preview.Clients = []string{e.etcd.describeObstacle(obstacle, target)}
 	}
-	preview.Clients = append(preview.Clients, e.etcd.describeAuthChange(target)...)
 	return preview, nil
 }
 
@@ -211,6 +210,9 @@ func (e *External) answersAt(ctx context.Context, endpoint string) bool {
 	id, err := identify(ctx, anonymous)
 	if !etcdclient.IsUnauthorized(err) {
 		return err == nil && id == e.etcd.ClusterID()
+	}
+	if member.Username == "" { // The source has admitted this client, so the denial is that of a target with authentication.
+		return false
 	}
 	id, err = identify(ctx, member)
 	return err != nil || id == e.etcd.ClusterID()

@@ -46,6 +46,8 @@ type Preparer interface {
 	JobSecret() external.Secret
 	// Preview describes the move to target, which has no address and no certificates yet unless it is created.
 	Preview(ctx context.Context, target *v1alpha1.EtcdCluster, isCreated bool) (Preview, error)
+	// DescribeAuthChange is the part of the preview that is known before the target exists.
+	DescribeAuthChange(target *v1alpha1.EtcdCluster) AuthChange
 	// LastSteps returns what the user must do after the move: before the backups are set up, and afterwards. command repeats the import.
 	LastSteps(target *v1alpha1.EtcdCluster, command string) (first, last []string)
 }

@@ -40,7 +40,6 @@ func (s *StatefulSet) Preview(ctx context.Context, target *v1alpha1.EtcdCluster,
 	case len(plan.lostNames) > 0:
 		preview.Clients = []string{"Clients of these names, which the new certificate lacks: " + strings.Join(plan.lostNames, ", ") + "."}
 	}
-	preview.Clients = append(preview.Clients, s.etcd.describeAuthChange(target)...)
 
 	if plan.lacksEndpoints {
 		preview.Notes = []string{EndpointsWarning}
