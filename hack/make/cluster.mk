@@ -137,7 +137,7 @@ test-embedded: $(gotestsum) embedded-binaries embedded-images $(if $(RUN),bin/ku
 		E2E_KUBECONFIG="$(CURDIR)/$(embedded_test_state)/kubeconfig" GOTESTSUM_FORMAT=testname \
 		$(GOTEST) -tags $(base_tags),e2e ./test/e2e -short -count=1 -timeout 20m -parallel $(E2E_PARALLEL) -run '$(or $(RUN),^Test($(embedded_tests))$$)'
 
-test-embedded: $(if $(findstring Chart,$(RUN))$(findstring Emergency,$(RUN)),bin/helm) $(if $(findstring ArgoCD,$(RUN)),bin/helm bin/.argocd/crds) $(if $(findstring K9s,$(RUN)),bin/k9s)
+test-embedded: $(if $(findstring Chart,$(RUN))$(findstring Emergency,$(RUN))$(findstring Moved,$(RUN)),bin/helm) $(if $(findstring ArgoCD,$(RUN)),bin/helm bin/.argocd/crds) $(if $(findstring K9s,$(RUN)),bin/k9s)
 test-embedded: $(if $(findstring Applications,$(RUN)),bin/.traefik/bin/traefik dist/weed dist/etcd3/package-lock.json patroni)
 test-embedded: $(if $(findstring ClientLibraries,$(RUN)),dist/etcd3/package-lock.json patroni)
 

@@ -78,14 +78,14 @@ func writeParentChart(t *testing.T) string {
 	return dir
 }
 
-func (m *bitnamiMove) tryHelm(args ...string) (string, error) {
-	return tryCommand(testEnv.repoPath("bin/helm"), append(args, "--kubeconfig", testEnv.kubeconfig, "-n", m.namespace.name)...)
+func (ns *namespace) tryHelm(args ...string) (string, error) {
+	return tryCommand(testEnv.repoPath("bin/helm"), append(args, "--kubeconfig", testEnv.kubeconfig, "-n", ns.name)...)
 }
 
-func (m *bitnamiMove) runHelm(args ...string) {
-	m.t.Helper()
-	if out, err := m.tryHelm(args...); err != nil {
-		m.t.Fatalf("helm %v: %v\n%s", args, err, out)
+func (ns *namespace) runHelm(args ...string) {
+	ns.t.Helper()
+	if out, err := ns.tryHelm(args...); err != nil {
+		ns.t.Fatalf("helm %v: %v\n%s", args, err, out)
 	}
 }
 

@@ -22,7 +22,8 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestMoveSurvivesRedeployment deploys the old release again after a move. The cluster reports that, and the command in its message repairs it.
+// TestMoveSurvivesRedeployment deploys the old release again after a move whose objects lack the label for the admission policy, as
+// those of an earlier release do. The cluster reports that, and the command in its message repairs it.
 func TestMoveSurvivesRedeployment(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]func(*testing.T){
@@ -38,7 +39,7 @@ func TestMoveSurvivesRedeployment(t *testing.T) {
 // testUpgradeAfterMove upgrades a release like that in Milvus, which has no hook and no authentication.
 func testUpgradeAfterMove(t *testing.T) {
 	m := newBitnamiMove(t, bitnamiChart(), withFastReadiness, withoutHook, withoutAuth, likeHelm3)
-	m.moveAndAssertNoReport()
+	m.moveWithoutProtection()
 	m.runHelm("upgrade", oldRelease, m.chart, "--reuse-values")
 	m.repairFencedSource()
 }
@@ -46,7 +47,7 @@ func testUpgradeAfterMove(t *testing.T) {
 // testRollbackAfterMove lets the hook fail, because it may not remove the new members. The rollback then applies the old objects.
 func testRollbackAfterMove(t *testing.T) {
 	m := newBitnamiMove(t, bitnamiChart(), withFastReadiness, likeHelm3)
-	m.moveAndAssertNoReport()
+	m.moveWithoutProtection()
 	before := m.identities()
 	out, err := m.tryHelm("upgrade", oldRelease, m.chart, "--reuse-values")
 	if err == nil {
@@ -64,24 +65,25 @@ func testRollbackAfterMove(t *testing.T) {
 // testWritableSourceAfterMove forces an upgrade with Helm 4, which starts an empty etcd. The repair must not drop its writes silently.
 func testWritableSourceAfterMove(t *testing.T) {
 	m := newBitnamiMove(t, bitnamiChart(), withFastReadiness, withoutHook, withoutAuth, withoutPersistence)
-	m.moveAndAssertNoReport()
+	m.moveWithoutProtection()
 	m.runHelm("upgrade", oldRelease, m.chart, "--reuse-values", "--force-conflicts")
 	m.waitForStatefulSet(oldName, 3)
 	revived := m.login(m.portForward(oldName+"-0", clientPort), nil, m.root)
 	must(t, errorOf(revived.Put(callContext(t), "/app/stray", "")))
 
 	repair := repairCommand(t, m.waitForOldNamesBroken().String())
-	assertContains(t, m.runFailing(repair...), "accepted writes", "--yes")
+	assertContains(t, m.runFailing(append(repair, "--yes")...), "accepted writes", "--discard-source-writes")
 	if got, err := revived.Get(callContext(t), "/app/stray"); err != nil || got.Count != 1 {
 		promise.Broken(t, "the repair has stopped the source without consent: %v, %v", got, err)
 	}
-	t.Log(m.runPlugin(append(repair, "--yes")...))
+	t.Log(m.runPlugin(append(repair, "--discard-source-writes")...))
 	m.assertRepaired()
 }
 
-func (m *bitnamiMove) moveAndAssertNoReport() {
+func (m *bitnamiMove) moveWithoutProtection() {
 	m.t.Helper()
 	m.moveAndWrite()
+	kubectl(m.t, "-n", m.namespace.name, "label", "statefulset,service", "-l", v1alpha1.LabelReplacedBy, v1alpha1.LabelReplacedBy+"-")
 	if broken := findOldNamesBroken(m.object()); broken != nil {
 		m.t.Fatalf("right after the move, the cluster reports: %s", broken.Message)
 	}

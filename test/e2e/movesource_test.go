@@ -31,14 +31,20 @@ var (
 	appUser  = etcdUser{"app", "correct horse"}
 )
 
-// startPlainEtcd starts the StatefulSet old with its users, and returns a client of root.
-func (ns *namespace) startPlainEtcd() *clientv3.Client {
+// readPlainEtcd returns the manifests of the StatefulSet old, its Services and its Secret.
+func (ns *namespace) readPlainEtcd() string {
 	ns.t.Helper()
 	manifests := readTestdata(ns.t, "plain-etcd.yaml")
 	if isEmbeddedKubernetes(ns.t) { // Its pods share the network of the host.
-		manifests = strings.ReplaceAll(manifests, "0.0.0.0", "$(POD_IP)")
+		return strings.ReplaceAll(manifests, "0.0.0.0", "$(POD_IP)")
 	}
-	ns.applyText(manifests)
+	return manifests
+}
+
+// startPlainEtcd starts the StatefulSet old with its users, and returns a client of root.
+func (ns *namespace) startPlainEtcd() *clientv3.Client {
+	ns.t.Helper()
+	ns.applyText(ns.readPlainEtcd())
 	ns.waitForStatefulSet("old", 1)
 	address := ns.portForward("old-0", clientPort)
 	addUsers(ns.t, ns.login(address, nil, etcdUser{}), rootUser, appUser)
