@@ -76,8 +76,6 @@ func (c *cluster) moveIntoProductionSample(flags ...string) (out string) {
 	small := newEtcdCluster(c.name, 1, withBackendQuota("256Mi")).Spec
 	o.Spec.Replicas, o.Spec.Storage, o.Spec.Etcd.QuotaBackend = small.Replicas, small.Storage, small.Etcd.QuotaBackend
 	o.Spec.PodTemplate.Resources = corev1.ResourceRequirements{}
-	withAuth(v1alpha1.AuthEnabled)(o)
-	o.Spec.Bootstrap.IfNoBackup = ""
 
 	out = c.runPlugin(append([]string{"import", "old", "-f", c.writeClusterFile(o), "--yes"}, flags...)...)
 	c.t.Log(out)
