@@ -5,9 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -29,17 +27,8 @@ func (d *backupBench) measureRecovery(ctx context.Context) error {
 
 // loseQuorum destroys the volumes of all members but the first, and waits until the operator reports the loss.
 func (s *benchCluster) loseQuorum(ctx context.Context) error {
-	allowDeletion := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"metadata":{"annotations":{%q:"true"}}}`, v1alpha1.AnnotationAllowDeletion))
 	for ordinal := 1; ordinal < replicas; ordinal++ {
-		pvc := &corev1.PersistentVolumeClaim{Name: memberPVCName(s.name(), ordinal), Namespace: namespace}
-		if err := s.b.Patch(ctx, pvc, allowDeletion); err != nil {
-			return err
-		}
-		if err := s.b.Delete(ctx, pvc); err != nil {
-			return err
-		}
-		pod := &corev1.Pod{Name: s.memberName(ordinal), Namespace: namespace}
-		if err := s.b.Delete(ctx, pod); err != nil {
+		if err := s.destroyVolume(ctx, ordinal); err != nil {
 			return err
 		}
 	}

@@ -6,6 +6,10 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
 )
 
 // measureReplace deletes the PVC and the pod of one member at a time, and measures how long the member takes to return
@@ -46,6 +50,20 @@ func (s *benchCluster) fill(ctx context.Context) error {
 	return w.waitForWrites(ctx, 2000)
 }
 
+// destroyVolume allows the deletion of a member's PVC, and deletes the PVC and the pod.
+func (s *benchCluster) destroyVolume(ctx context.Context, ordinal int) error {
+	pvc := &corev1.PersistentVolumeClaim{Name: memberPVCName(s.name(), ordinal), Namespace: namespace}
+	allowDeletion := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"metadata":{"annotations":{%q:"true"}}}`, v1alpha1.AnnotationAllowDeletion))
+	if err := s.b.Patch(ctx, pvc, allowDeletion); err != nil {
+		return err
+	}
+
+	if err := s.b.Delete(ctx, pvc); err != nil {
+		return err
+	}
+	return s.b.Delete(ctx, &corev1.Pod{Name: s.memberName(ordinal), Namespace: namespace})
+}
+
 // replaceMember deletes a member's PVC and pod, and returns the seconds until its replacement is a voter.
 func (s *benchCluster) replaceMember(ctx context.Context, ordinal int) (float64, error) {
 	name := s.memberName(ordinal)
@@ -54,11 +72,7 @@ func (s *benchCluster) replaceMember(ctx context.Context, ordinal int) (float64,
 		return 0, fmt.Errorf("%s has no ID: %s", name, s.describeStatus())
 	}
 	start := time.Now()
-	pvc := &corev1.PersistentVolumeClaim{Name: memberPVCName(s.name(), ordinal), Namespace: namespace}
-	if err := s.b.Delete(ctx, pvc); err != nil {
-		return 0, err
-	}
-	if err := s.b.Delete(ctx, &corev1.Pod{Name: name, Namespace: namespace}); err != nil {
+	if err := s.destroyVolume(ctx, ordinal); err != nil {
 		return 0, err
 	}
 	err := waitUntil(ctx, name+" is a voter with a new ID", func() (bool, error) {
