@@ -119,9 +119,15 @@ func (d *demo) destroyVolume(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
+	printIndented("A PVC with data is protected, so its deletion needs an annotation.")
+	if err := d.kubectl.printAndRun(ctx, "annotate", "--overwrite", "pvc/"+pvc, "etcd.quorate.dev/allow-deletion=true"); err != nil {
+		return err
+	}
 	if err := d.kubectl.printAndRun(ctx, "delete", "pvc/"+pvc, "pod/"+victim.Name, "--wait=false"); err != nil {
 		return err
 	}
+
 	if err := d.waitUntilReady(ctx, victim); err != nil {
 		return err
 	}

@@ -29,15 +29,17 @@ text { font: %dpx ui-monospace, SFMono-Regular, Menlo, Consolas, "DejaVu Sans Mo
 </style>
 `
 
-// renderSVG returns the terminal as an SVG. Tables are truncated to the given number of characters per line.
+// renderSVG returns the terminal as an SVG. Tables are truncated to the given number of characters per line, and commands are wrapped.
 func renderSVG(lines []line, columns int) []byte {
 	maxLength := 0
 	for _, l := range lines {
-		length := len(l.fitToWidth(columns))
-		if l.isCommand {
-			length += len("  100 s")
+		for _, row := range l.fitToWidth(columns) {
+			length := len(row)
+			if l.isCommand {
+				length += len("  100 s")
+			}
+			maxLength = max(maxLength, length)
 		}
-		maxLength = max(maxLength, length)
 	}
 	width := 2*margin + int(float64(maxLength)*charWidth)
 
@@ -52,8 +54,10 @@ func renderSVG(lines []line, columns int) []byte {
 			}
 			fmt.Fprintf(&text, `<text class="time" x="%d" y="%d">%.0f s</text>`+"\n", width-margin, y+fontSize, l.elapsed.Seconds())
 		}
-		fmt.Fprintf(&text, `<text%s x="%d" y="%d" xml:space="preserve">%s</text>`+"\n", class, margin, y+fontSize, html.EscapeString(l.fitToWidth(columns)))
-		y += lineHeight
+		for _, row := range l.fitToWidth(columns) {
+			fmt.Fprintf(&text, `<text%s x="%d" y="%d" xml:space="preserve">%s</text>`+"\n", class, margin, y+fontSize, html.EscapeString(row))
+			y += lineHeight
+		}
 	}
 	height := y + margin
 
@@ -66,9 +70,30 @@ func renderSVG(lines []line, columns int) []byte {
 	return svg.Bytes()
 }
 
-// fitToWidth drops trailing cells of a table row until the row has at most the given number of characters.
-func (l line) fitToWidth(columns int) string {
-	text := l.String()
+// fitToWidth returns the rows that show a line in the given number of characters.
+func (l line) fitToWidth(columns int) []string {
+	if l.isCommand {
+		return wrapCommand(l.String(), columns)
+	}
+	return []string{dropCells(l.text, columns)}
+}
+
+// wrapCommand breaks a command between its words, as in a shell.
+func wrapCommand(command string, columns int) []string {
+	const continuation, indent = ` \`, "    "
+	if len(command) <= columns {
+		return []string{command}
+	}
+
+	end := strings.LastIndex(command[:columns-len(continuation)+1], " ")
+	if end < len(indent) {
+		return []string{command} // its first word is too long
+	}
+	return append([]string{command[:end] + continuation}, wrapCommand(indent+command[end+1:], columns)...)
+}
+
+// dropCells drops trailing cells of a table row until the row has at most the given number of characters.
+func dropCells(text string, columns int) string {
 	for len(text) > columns {
 		end := strings.LastIndex(text, "  ")
 		if end < 0 {

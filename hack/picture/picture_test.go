@@ -38,9 +38,17 @@ func TestFitToWidth(t *testing.T) {
 		"a sentence stays a whole": "a sentence stays a whole",
 		"short":                    "short",
 	} {
-		if got := (line{text: text}).fitToWidth(15); got != want {
+		if got := (line{text: text}).fitToWidth(15); !slices.Equal(got, []string{want}) {
 			t.Errorf("%q became %q, want %q", text, got, want)
 		}
+	}
+}
+
+// TestLongCommandIsWrapped verifies that a command keeps all its words, also one that is longer than a row.
+func TestLongCommandIsWrapped(t *testing.T) {
+	got := line{text: "kubectl annotate pvc/data a-word-that-fits-no-row", isCommand: true}.fitToWidth(20)
+	if want := []string{`$ kubectl annotate \`, `    pvc/data \`, "    a-word-that-fits-no-row"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

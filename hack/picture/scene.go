@@ -41,6 +41,7 @@ func recordScene(ctx context.Context, stateDir string) ([]line, error) {
 	defer disconnect()
 	if err := t.runCommands(ctx,
 		"etcdctl put greeting hello",
+		"kubectl annotate pvc/data-demo-0 etcd.quorate.dev/allow-deletion=true",
 		"kubectl delete pvc/data-demo-0 pod/demo-0 --wait=false",
 		"kubectl get etcdcluster",
 		"kubectl wait etcdcluster/demo --for=condition=Ready",
