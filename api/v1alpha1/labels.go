@@ -113,7 +113,7 @@ const (
 	// AnnotationUniqueWrites marks a PVC whose database, during a loss of quorum, held writes that every possible
 	// survivor lacked. Until quorum returns, only a user can delete the PVC.
 	AnnotationUniqueWrites = GroupName + "/unique-writes"
-	// AnnotationAllowDeletion is set to "true" on a PVC by a user, to delete it although it may have the last copy of its
+	// AnnotationAllowDeletion is set to "true" on a PVC by a user, because an admission policy protects each PVC with
 	// data. The operator sets "if-unchanged", which allows only a delete request with a resourceVersion precondition.
 	AnnotationAllowDeletion = GroupName + "/allow-deletion"
 	// AnnotationWithdrawn on a member pod is the time at which it was removed from the client Service, in RFC 3339

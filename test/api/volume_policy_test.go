@@ -24,18 +24,18 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestLastCopyIsProtected verifies that a PVC cannot be deleted while it may have the last copy of its data, and that
-// the policy blocks no other deletion. The last subtest deletes the CRD.
-func TestLastCopyIsProtected(t *testing.T) {
+// TestPVCPolicy verifies that a PVC with data cannot be deleted without the annotation, and that the policy blocks no
+// other deletion. The last subtest deletes the CRD.
+func TestPVCPolicy(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a second kube-apiserver, and waits for it to discover the CRD")
 	}
 	useEmptyServer(t)
 	installCRDs(t)
 
-	t.Run("hibernated", testHibernatedPVCs)
-	t.Run("quorum", testPVCsFollowQuorum)
-	t.Run("superseded", testSupersededPVC)
+	t.Run("healthy cluster", testPVCsOfHealthyCluster)
+	t.Run("kinds of data", testProtectedPVCs)
+	t.Run("older than the cluster", testInheritedPVCs)
 	t.Run("other PVCs", testUnprotectedPVCs)
 	t.Run("annotation", testAllowDeletionAnnotation)
 	t.Run("advice", testAdviceDeletesPVCs)
@@ -46,52 +46,79 @@ func TestLastCopyIsProtected(t *testing.T) {
 	t.Run("garbage collection", testPVCGarbageCollection)
 }
 
-func testHibernatedPVCs(t *testing.T) {
+// pvcRefusal is in each refusal of the policy.
+const pvcRefusal = `may have data of EtcdCluster "demo"`
+
+func testPVCsOfHealthyCluster(t *testing.T) {
 	f := newVolumeFixture(t, v1alpha1.RetentionRetain)
-	f.setQuorum(metav1.ConditionTrue) // The spec counts before the status follows.
-	mustKubectl(t, "", "patch", "etcd", "-n", f.cluster.Namespace, "demo", "--type=merge", "-p", `{"spec":{"hibernated":true}}`)
-	f.waitForRefusal("data-demo-0", `"demo" is hibernated`)
 
 	_, _ = kubectl(t, "", "delete", "pvc,secret", "-n", f.cluster.Namespace, demoSelector, "--wait=false")
+	_, _ = kubectl(t, "", "delete", "pvc", "-n", f.cluster.Namespace, "--all", "--wait=false", "--force", "--grace-period=0")
 	if err := server.client.DeleteAllOf(t.Context(), &corev1.PersistentVolumeClaim{}, client.InNamespace(f.cluster.Namespace)); !apierrors.IsForbidden(err) {
 		t.Errorf("deletecollection returned %v", err)
 	}
 	f.wantRemaining("data-demo-0 data-demo-1 data-demo-2")
 
-	out, _ := f.deletePVC("data-demo-1")
-	_, override, found := strings.Cut(out, "first run: kubectl ")
+	_, override, found := strings.Cut(f.wantRefusal("data-demo-1"), "first run `kubectl ")
 	if !found {
-		t.Fatalf("the refusal has no command: %s", out)
+		t.Fatal("the refusal has no command that allows the deletion")
 	}
+	override, _, _ = strings.Cut(override, "`")
 	mustKubectl(t, "", strings.Fields(override)...)
 	_, _ = kubectl(t, "", "delete", "pvc", "-n", f.cluster.Namespace, demoSelector, "--wait=false")
 	f.wantRemaining("data-demo-0 data-demo-2")
+
+	f.annotate("data-demo-1", v1alpha1.AnnotationAllowDeletion+"-")
+	f.mustDeletePVC("data-demo-1") // It is terminating, so there is nothing to protect.
 }
 
-func testPVCsFollowQuorum(t *testing.T) {
+// testProtectedPVCs also checks that a refusal advises a replacement only for a PVC that a member uses.
+func testProtectedPVCs(t *testing.T) {
+	const formed, member, superseded = v1alpha1.AnnotationFormed, v1alpha1.AnnotationMember, v1alpha1.AnnotationSuperseded
 	f := newVolumeFixture(t, v1alpha1.RetentionRetain)
-	for _, status := range []metav1.ConditionStatus{metav1.ConditionFalse, metav1.ConditionUnknown} {
-		f.setQuorum(metav1.ConditionTrue)
-		f.waitForPermission("data-demo-0")
-		f.mustDeletePVC("data-demo-1")
 
-		f.setQuorum(status)
-		f.waitForRefusal("data-demo-0", "reports no quorum")
-		f.mustDeletePVC("data-demo-1") // It is terminating, so there is nothing to protect.
+	for _, tt := range []struct {
+		name, pvc    string
+		annotations  map[string]string
+		wantReplaced string
+	}{
+		{"member", "data-demo-10", map[string]string{formed: "c1", member: "a1"}, "demo-10"},
+		{"member after a restore", "data-3-demo-1", map[string]string{formed: "c3", member: "b1"}, "demo-1"},
+		{"agent has not named its member", "data-demo-3", map[string]string{formed: "c1"}, ""},
+		{"learner", "data-demo-4", map[string]string{v1alpha1.AnnotationJoining: "a4"}, ""},
+		{"volume of another pod", "data-demo-5", map[string]string{v1alpha1.AnnotationForeign: "true"}, ""},
+		{"from before a restore", "data-2-demo-0", map[string]string{formed: "c2", member: "a0", superseded: "3"}, ""},
+		{"from before a restore, and never marked", "data-2-demo-1", map[string]string{superseded: "3"}, ""},
+		{"restore was rolled back", "data-4-demo-0", map[string]string{formed: "c4", member: "d0", v1alpha1.AnnotationKeptUntil: "2099-01-01T00:00:00Z"}, ""},
+	} {
+		pvc := f.newPVC(tt.pvc)
+		pvc.Annotations = tt.annotations
+		mustSucceed(t, server.client.Create(t.Context(), pvc))
+
+		_, replaced, _ := strings.Cut(f.wantRefusal(tt.pvc), "`kubectl quorate -n "+f.cluster.Namespace+" replace demo ")
+		if replaced, _, _ = strings.Cut(replaced, "`"); replaced != tt.wantReplaced {
+			t.Errorf("%s: the refusal advises replacing %q, want %q", tt.name, replaced, tt.wantReplaced)
+		}
 	}
-	f.wantRemaining("data-demo-0 data-demo-2")
 }
 
-func testSupersededPVC(t *testing.T) {
-	f := newVolumeFixture(t, v1alpha1.RetentionRetain)
-	f.setQuorum(metav1.ConditionTrue)
-	f.waitForPermission("data-demo-0")
+// testInheritedPVCs has PVCs without annotations from before the EtcdCluster, as a backup tool may leave them.
+func testInheritedPVCs(t *testing.T) {
+	f := &volumeFixture{t, newDemoCluster(createNamespace(t, "volumes"), v1alpha1.RetentionRetain)}
+	bound, unbound := f.newPVC("data-demo-1"), f.newPVC("data-demo-2")
+	bound.Annotations, unbound.Annotations, unbound.Spec.VolumeName = nil, nil, ""
+	mustSucceed(t, server.client.Create(t.Context(), bound))
+	mustSucceed(t, server.client.Create(t.Context(), unbound))
 
-	f.annotate("data-demo-0", v1alpha1.AnnotationSuperseded+"=2")
-	f.wantRefusal("data-demo-0", "for the rollback of a restore")
+	waitUntil(t, "the next second begins", func() bool { return time.Since(unbound.CreationTimestamp.Time) > time.Second })
+	mustSucceed(t, server.client.Create(t.Context(), f.cluster))
+	f.waitForRefusal(bound.Name)
+
+	mustSucceed(t, f.runAction(server.client, action.DeleteLostMember{Name: "demo-1"}))
+	f.mustDeletePVC(unbound.Name)
+	f.wantRemaining("")
 }
 
-// testUnprotectedPVCs runs beside a cluster without quorum.
 func testUnprotectedPVCs(t *testing.T) {
 	f := newVolumeFixture(t, v1alpha1.RetentionRetain)
 	empty, unlabeled, retained := f.newPVC("data-demo-3"), f.newPVC("copy"), f.newPVC("data-deleted-0")
@@ -107,7 +134,7 @@ func testAllowDeletionAnnotation(t *testing.T) {
 	f := newVolumeFixture(t, v1alpha1.RetentionRetain)
 	for _, value := range []string{"", "false"} {
 		f.annotate("data-demo-0", v1alpha1.AnnotationAllowDeletion+"="+value)
-		f.wantRefusal("data-demo-0", "reports no quorum")
+		f.wantRefusal("data-demo-0")
 	}
 
 	pvc := f.getPVC("data-demo-0")
@@ -164,7 +191,7 @@ func testInterruptedPVCDeletion(t *testing.T) {
 	if annotated.Annotations[v1alpha1.AnnotationAllowDeletion] == "" {
 		t.Fatalf("the PVC has the annotations %v", annotated.Annotations)
 	}
-	f.wantRefusal("data-demo-1", "reports no quorum")
+	f.wantRefusal("data-demo-1")
 
 	// Each write to the PVC starts a reconcile, so a retry must not write again.
 	if _ = f.runAction(crashing, deletion); f.getPVC("data-demo-1").ResourceVersion != annotated.ResourceVersion {
@@ -196,8 +223,6 @@ func testPVCDeletionWithoutUpdates(t *testing.T) {
 	waitUntil(t, "updates are denied", func() bool {
 		return apierrors.IsInvalid(server.client.Update(t.Context(), f.getPVC("data-demo-1"), client.DryRunAll))
 	})
-	f.setQuorum(metav1.ConditionTrue)
-	f.waitForPermission("data-demo-1")
 
 	mustSucceed(t, f.runAction(server.client, action.DeleteLostMember{Name: "demo-1"}))
 	f.wantRemaining("data-demo-0 data-demo-2")
@@ -253,15 +278,20 @@ type volumeFixture struct {
 	cluster *v1alpha1.EtcdCluster
 }
 
-// newVolumeFixture waits until the policy sees the cluster. It has no status yet, so its PVCs are protected.
+// newVolumeFixture waits until the policy sees the cluster, which reports a quorum.
 func newVolumeFixture(t *testing.T, whenDeleted v1alpha1.RetentionPolicy) *volumeFixture {
 	t.Helper()
 	f := &volumeFixture{t, newDemoCluster(createNamespace(t, "volumes"), whenDeleted)}
 	mustSucceed(t, server.client.Create(t.Context(), f.cluster))
+	f.cluster.Status.Conditions = []metav1.Condition{
+		{Type: v1alpha1.ConditionQuorumAvailable, Status: metav1.ConditionTrue, Reason: "Test", LastTransitionTime: metav1.Now()},
+	}
+	mustSucceed(t, server.client.Status().Update(t.Context(), f.cluster))
+
 	for _, name := range []string{"data-demo-0", "data-demo-1", "data-demo-2"} {
 		mustSucceed(t, server.client.Create(t.Context(), f.newPVC(name)))
 	}
-	f.waitForRefusal("data-demo-0", "reports no quorum")
+	f.waitForRefusal("data-demo-0")
 	return f
 }
 
@@ -270,6 +300,7 @@ func (f *volumeFixture) newPVC(name string) *corev1.PersistentVolumeClaim {
 		Namespace: f.cluster.Namespace, Name: name, Labels: resource.CacheLabels(f.cluster.Name),
 		Annotations: map[string]string{v1alpha1.AnnotationFormed: "c1"}, OwnerReferences: resource.VolumeOwnerRefs(f.cluster),
 		Spec: corev1.PersistentVolumeClaimSpec{
+			VolumeName:  f.cluster.Namespace + "-" + name,
 			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 			Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: f.cluster.Spec.Storage.Size}},
 		},
@@ -286,16 +317,6 @@ func (f *volumeFixture) getPVC(name string) *corev1.PersistentVolumeClaim {
 func (f *volumeFixture) annotate(pvc, annotation string) {
 	f.t.Helper()
 	mustKubectl(f.t, "", "annotate", "--overwrite", "pvc", "-n", f.cluster.Namespace, pvc, annotation)
-}
-
-// setQuorum also sets another condition, which must not count.
-func (f *volumeFixture) setQuorum(status metav1.ConditionStatus) {
-	f.t.Helper()
-	f.cluster.Status.Conditions = []metav1.Condition{
-		{Type: v1alpha1.ConditionStalled, Status: metav1.ConditionTrue, Reason: "Test", LastTransitionTime: metav1.Now()},
-		{Type: v1alpha1.ConditionQuorumAvailable, Status: status, Reason: "Test", LastTransitionTime: metav1.Now()},
-	}
-	mustSucceed(f.t, server.client.Status().Update(f.t.Context(), f.cluster))
 }
 
 // runAction runs an action of the operator during a recovery from a survivor. No agent answers.
@@ -323,18 +344,21 @@ func (f *volumeFixture) mustDeletePVC(name string) {
 	}
 }
 
-func (f *volumeFixture) wantRefusal(name, cause string) {
+// wantRefusal tries to delete a PVC, and returns the refusal.
+func (f *volumeFixture) wantRefusal(name string) string {
 	f.t.Helper()
-	if out, ok := f.deletePVC(name); ok || !strings.Contains(out, cause) {
-		promise.Broken(f.t, "want the deletion of %s refused with %q, got: %s", name, cause, out)
+	out, ok := f.deletePVC(name)
+	if ok || !strings.Contains(out, pvcRefusal) {
+		promise.Broken(f.t, "want the deletion of %s refused, got: %s", name, out)
 	}
+	return out
 }
 
-func (f *volumeFixture) waitForRefusal(name, cause string) {
+func (f *volumeFixture) waitForRefusal(name string) {
 	f.t.Helper()
-	waitUntil(f.t, "the deletion of "+name+" is refused with: "+cause, func() bool {
+	waitUntil(f.t, "the deletion of "+name+" is refused", func() bool {
 		err := server.client.Delete(f.t.Context(), f.newPVC(name), client.DryRunAll)
-		return apierrors.IsForbidden(err) && strings.Contains(err.Error(), cause)
+		return apierrors.IsForbidden(err) && strings.Contains(err.Error(), pvcRefusal)
 	})
 }
 

@@ -198,8 +198,7 @@ func (c *cluster) deleteVolume(ordinal int) {
 	pvc := &corev1.PersistentVolumeClaim{}
 	c.read(c.pvcName(ordinal), pvc)
 	pod := c.pod(c.memberName(ordinal))
-	c.unprotectPVC(pvc.Name) // A lost disk does not wait for a quorum.
-	c.remove(pvc)
+	c.deletePVC(pvc.Name)
 	c.remove(pod, client.GracePeriodSeconds(0))
 	c.waitForDeletion(pvc)
 	eventually(c.t, mediumTimeout, "the volume "+pvc.Spec.VolumeName+" is gone", func(ctx context.Context) error {

@@ -128,8 +128,7 @@ func testOneVolumeFromSnapshot(t *testing.T) {
 
 	c.update(withHibernated(true))
 	c.waitForHibernated()
-	c.unprotectPVC(pvc.Name)
-	c.remove(&pvc)
+	c.deletePVC(pvc.Name)
 	c.waitForDeletion(&pvc)
 	c.createLocalPVC(filepath.Join(dir, "copy"), pvc, node) // Elsewhere, its pod would take the node that holds another member's volume.
 	c.update(withHibernated(false))

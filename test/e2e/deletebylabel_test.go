@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -17,10 +18,78 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestDeleteByLabel verifies that no write is lost when the clean-up command for a deleted cluster hits a running one.
+// TestDeleteEverythingByLabel verifies that deleting all PVCs and pods of a healthy cluster only restarts it. It then
+// runs both commands of a refusal.
+func TestDeleteEverythingByLabel(t *testing.T) {
+	t.Parallel()
+	ns := newNamespace(t)
+	c := ns.createReadyCluster("demo", 3)
+	c.waitForProtection()
+	keys, before := c.writeKeys("before", 20), c.identities()
+
+	out, _ := tryKubectl(t, "-n", ns.name, "delete", "pvc,pod", "-l", v1alpha1.LabelCluster+"=demo", "--wait=false")
+	if strings.Count(out, "This PVC is protected") != 3 {
+		promise.Broken(t, "not all PVCs were protected:\n%s", out)
+	}
+	for _, name := range c.memberNames() {
+		c.waitForDeletion(&corev1.Pod{Name: name, UID: before.podUIDs[name]})
+		c.waitForPod(name, "is ready", checkPodReady)
+	}
+	c.waitForReady()
+	if after := c.identities(); !maps.Equal(after.pvcUIDs, before.pvcUIDs) || !maps.Equal(after.memberIDs, before.memberIDs) {
+		promise.Broken(t, "the cluster was %+v, and is %+v", before, after)
+	}
+	keys.verify()
+
+	before = c.identities()
+	ns.runPrinted(c.findCommandInRefusal(1, "replace"))
+	c.waitForReplacement(1, before)
+
+	// The new member's PVC is protected too.
+	before = c.identities()
+	ns.runPrinted(c.findCommandInRefusal(1, "annotate"))
+	kubectl(t, "-n", ns.name, "delete", "pvc", c.pvcName(1), "--wait=false")
+	c.waitForReplacement(1, before)
+
+	keys.verify()
+	c.assertConverged(c.waitForReady())
+}
+
+// findCommandInRefusal tries to delete a member's PVC, and returns the command with the verb from the refusal.
+func (c *cluster) findCommandInRefusal(ordinal int, verb string) string {
+	c.t.Helper()
+	out, err := tryKubectl(c.t, "-n", c.namespace.name, "delete", "pvc", c.pvcName(ordinal), "--wait=false")
+	if err == nil {
+		promise.Broken(c.t, "PVC %s was not protected", c.pvcName(ordinal))
+	}
+
+	match := regexp.MustCompile("`(kubectl [^`]* " + verb + " [^`]*)`").FindStringSubmatch(out)
+	if match == nil {
+		c.t.Fatalf("the refusal has no command with %q: %s", verb, out)
+	}
+	return match[1]
+}
+
+// waitForProtection waits until the admission policies for PVCs and CAs act. An API server needs a while to discover a
+// CRD that was just installed.
+func (c *cluster) waitForProtection() {
+	c.t.Helper()
+	c.waitForPVCsMarked(c.waitForReady())
+	c.waitFor("has protected PVCs and CAs", func(*v1alpha1.EtcdCluster) error {
+		for _, object := range []string{"pvc/" + c.pvcName(0), "secret/" + c.name + "-peer-ca"} {
+			if out, err := tryKubectl(c.t, "-n", c.namespace.name, "delete", object, "--dry-run=server"); err == nil {
+				return fmt.Errorf("kubectl printed %q", out)
+			}
+		}
+		return nil
+	})
+}
+
+// TestDeleteByLabel verifies that no write is lost when the clean-up command for a deleted cluster hits a running one
+// whose PVCs are not protected.
 func TestDeleteByLabel(t *testing.T) {
 	t.Parallel()
-	t.Run("protected", testDeleteByLabelHeals)
+	t.Run("with the CAs", testDeleteByLabelHeals)
 	t.Run("without the CAs", testDeleteByLabelRescue)
 }
 
@@ -28,14 +97,8 @@ func testDeleteByLabelHeals(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("demo", 3)
-	c.waitForPVCsMarked(c.waitForReady())
-	// An API server needs a while to discover a CRD that was just installed.
-	c.waitFor("has protected CAs", func(*v1alpha1.EtcdCluster) error {
-		if out, err := tryKubectl(t, "-n", ns.name, "delete", "secret", "demo-peer-ca", "--dry-run=server"); err == nil {
-			return fmt.Errorf("kubectl printed %q", out)
-		}
-		return nil
-	})
+	c.waitForProtection()
+	ns.unprotectPVCs(c.pvcName(0), c.pvcName(1), c.pvcName(2))
 	before, l := c.identities(), c.startLoad(lightLoad)
 	l.waitForWrites(20)
 	out, _ := tryKubectl(t, "-n", ns.name, "delete", "pvc,secret", "-l", v1alpha1.LabelCluster+"=demo", "--wait=false")
@@ -66,6 +129,7 @@ func testDeleteByLabelRescue(t *testing.T) {
 		})
 	}
 	ns.unprotectCAs(caSecretNames...)
+	ns.unprotectPVCs(c.pvcName(0), c.pvcName(1), c.pvcName(2))
 	op.stop() // Otherwise it may begin to replace a member before the Secrets are deleted.
 	kubectl(t, "-n", ns.name, "delete", "pvc,secret", "-l", v1alpha1.LabelCluster+"=demo", "--wait=false")
 	op.start()
@@ -95,10 +159,19 @@ func (ns *namespace) unprotectCAs(names ...string) {
 	}
 }
 
-// unprotectPVC overrides the admission policy that rejects the deletion of the last copy of the data.
-func (ns *namespace) unprotectPVC(name string) {
+// unprotectPVCs overrides the admission policy that rejects the deletion of a PVC with data.
+func (ns *namespace) unprotectPVCs(names ...string) {
 	ns.t.Helper()
-	updateObject(ns, name, &corev1.PersistentVolumeClaim{}, func(pvc *corev1.PersistentVolumeClaim) {
-		metav1.SetMetaDataAnnotation(&pvc.ObjectMeta, v1alpha1.AnnotationAllowDeletion, "true")
-	})
+	for _, name := range names {
+		updateObject(ns, name, &corev1.PersistentVolumeClaim{}, func(pvc *corev1.PersistentVolumeClaim) {
+			metav1.SetMetaDataAnnotation(&pvc.ObjectMeta, v1alpha1.AnnotationAllowDeletion, "true")
+		})
+	}
+}
+
+// deletePVC deletes a PVC although it may have data. It does not wait, because a pod may keep the PVC.
+func (ns *namespace) deletePVC(name string) {
+	ns.t.Helper()
+	ns.unprotectPVCs(name)
+	ns.remove(&corev1.PersistentVolumeClaim{Name: name})
 }

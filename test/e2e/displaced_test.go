@@ -24,8 +24,7 @@ func TestWakeDisplaced(t *testing.T) {
 	c.waitForHibernated()
 	oldPVC := &corev1.PersistentVolumeClaim{}
 	c.read(c.pvcName(0), oldPVC)
-	c.unprotectPVC(oldPVC.Name)
-	c.remove(oldPVC)
+	c.deletePVC(oldPVC.Name)
 	c.waitForDeletion(oldPVC)
 
 	nodes := &corev1.NodeList{}

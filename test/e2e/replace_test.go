@@ -129,7 +129,7 @@ func TestTerminatingClaim(t *testing.T) {
 	for name, size := range map[string]int32{"demo": 3, "single": 1} {
 		c := ns.createReadyCluster(name, size)
 		keys, before, ordinal := c.writeKeys("before", 20), c.identities(), int(size)/2
-		kubectl(t, "-n", ns.name, "delete", "pvc", c.pvcName(ordinal), "--wait=false")
+		c.deletePVC(c.pvcName(ordinal))
 		c.waitForReplacement(ordinal, before)
 		keys.verify()
 		c.assertConverged(c.waitForReady())

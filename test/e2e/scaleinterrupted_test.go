@@ -46,7 +46,7 @@ func TestScaleInterrupted(t *testing.T) {
 	c.scaleTo(5)
 	name := joiningMember(c.waitForState("joining a member", hasJoiningMember))
 	c.waitForPod(name, "exists", func(*corev1.Pod) error { return nil }) // the PVC is created before the pod
-	kubectl(t, "-n", ns.name, "delete", "pvc", "data-"+name, "--wait=false")
+	ns.deletePVC("data-" + name)
 	kubectl(t, "-n", ns.name, "delete", "pod", name, "--wait=false")
 	c.assertConverged(c.waitForReady())
 

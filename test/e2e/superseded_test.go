@@ -68,8 +68,7 @@ func TestSupersededVolumeNeverServes(t *testing.T) {
 		followed := cure.Follow(t, advice.ReturnVolume).Reached(readMessage(stalled, v1alpha1.ConditionStalled))
 
 		kubectl(t, "patch", "pv", volume, "--type", "merge", "-p", `{"spec":{"claimRef":{"name":"data-demo-0","uid":null,"resourceVersion":null}}}`)
-		ns.unprotectPVC("data-demo-0")
-		kubectl(t, "-n", ns.name, "delete", "pvc", "data-demo-0", "--wait=false")
+		ns.deletePVC("data-demo-0")
 		kubectl(t, "-n", ns.name, "delete", "pod", "demo-0")
 		ready := c.waitForReady()
 		followed.Cured(readyCondition(ready).Reason)
@@ -172,10 +171,8 @@ func (c *restoredCluster) deleteNewPVCs() {
 	c.t.Helper()
 	for name := range c.pvcAnnotations() {
 		if _, isOld := c.annotationsBefore[name]; !isOld {
-			pvc := &corev1.PersistentVolumeClaim{Name: name}
-			c.unprotectPVC(name)
-			c.remove(pvc)
-			c.waitForDeletion(pvc)
+			c.deletePVC(name)
+			c.waitForDeletion(&corev1.PersistentVolumeClaim{Name: name})
 		}
 	}
 }

@@ -32,11 +32,9 @@ spec:
   validations:
   - expression: variables.terminating || variables.hasOtherOwner
     messageExpression: '''EtcdCluster "'' + params.metadata.name + ''" needs this
-      certificate authority. '' + ''If you also deleted its PVCs by mistake, do not
-      delete its pods or the EtcdCluster: Quorate moves the data of running members
-      to new volumes. '' + ''To remove the cluster, delete the EtcdCluster first.
-      To delete only this Secret, first run: '' + ''kubectl label secret -n '' + request.namespace
-      + '' '' + oldObject.metadata.name + '' etcd.quorate.dev/ca-'''
+      certificate authority. '' + ''To remove the cluster, delete the EtcdCluster
+      first. To delete only this Secret, first run: '' + ''kubectl label secret -n
+      '' + request.namespace + '' '' + oldObject.metadata.name + '' etcd.quorate.dev/ca-'''
     reason: Forbidden
   variables:
   - expression: has(params.metadata.deletionTimestamp) || has(namespaceObject.metadata.deletionTimestamp)
@@ -153,9 +151,12 @@ spec:
   failurePolicy: Ignore
   matchConditions:
   - expression: oldObject.metadata.labels['etcd.quorate.dev/cluster'] == params.metadata.name
-      && oldObject.metadata.?annotations['etcd.quorate.dev/formed'].orValue('') !=
-      ''
-    name: data-of-this-cluster
+    name: of-this-cluster
+  - expression: '[''formed'', ''joining'', ''foreign'', ''superseded-by-epoch''].exists(key,
+      oldObject.metadata.?annotations[''etcd.quorate.dev/'' + key].orValue('''') !=
+      '''') || has(oldObject.spec.volumeName) && timestamp(oldObject.metadata.creationTimestamp)
+      < timestamp(params.metadata.creationTimestamp)'
+    name: may-have-data
   matchConstraints:
     objectSelector:
       matchExpressions:
@@ -174,13 +175,13 @@ spec:
     apiVersion: etcd.quorate.dev/v1alpha1
     kind: EtcdCluster
   validations:
-  - expression: variables.terminating || variables.hasFormerOwner || variables.isAllowed
-      || variables.risk == ''
-    messageExpression: '''This PVC may have the last copy of its data, because EtcdCluster
-      "'' + params.metadata.name + ''" '' + variables.risk + ''. '' + ''To remove
-      the cluster, delete the EtcdCluster first. To delete only this PVC and lose
-      its data, first run: '' + ''kubectl annotate --overwrite pvc -n '' + request.namespace
-      + '' '' + oldObject.metadata.name + '' etcd.quorate.dev/allow-deletion=true'''
+  - expression: variables.permission == 'true' || variables.isFromOperator || variables.terminating
+      || variables.hasFormerOwner
+    messageExpression: '''This PVC is protected, because it may have data of EtcdCluster
+      "'' + params.metadata.name + ''". '' + variables.replaceAdvice + ''To remove
+      the cluster, delete the EtcdCluster first. To delete this PVC and its data anyway,
+      first run '' + ''`kubectl -n '' + request.namespace + '' annotate --overwrite
+      pvc '' + oldObject.metadata.name + '' etcd.quorate.dev/allow-deletion=true`.'''
     reason: Forbidden
   variables:
   - expression: has(oldObject.metadata.deletionTimestamp) || has(params.metadata.deletionTimestamp)
@@ -191,14 +192,18 @@ spec:
     name: hasFormerOwner
   - expression: oldObject.metadata.?annotations['etcd.quorate.dev/allow-deletion'].orValue('')
     name: permission
-  - expression: variables.permission == 'true' || variables.permission == 'if-unchanged'
-      && request.?options.?preconditions.?resourceVersion.hasValue()
-    name: isAllowed
-  - expression: 'oldObject.metadata.?annotations[''etcd.quorate.dev/superseded-by-epoch''].hasValue()
-      ? ''keeps it for the rollback of a restore'' : params.spec.?hibernated.orValue(false)
-      ? ''is hibernated'' : params.?status.?conditions.orValue([]).exists(c, c.type
-      == ''QuorumAvailable'' && c.status == ''True'') ? '''' : ''reports no quorum'''
-    name: risk
+  - expression: request.?options.?preconditions.?resourceVersion.hasValue() && (variables.permission
+      == 'if-unchanged' || request.options.?gracePeriodSeconds.orValue(-1) == 0)
+    name: isFromOperator
+  - expression: oldObject.metadata.?annotations['etcd.quorate.dev/member'].hasValue()
+      && !oldObject.metadata.?annotations['etcd.quorate.dev/superseded-by-epoch'].hasValue()
+      && !oldObject.metadata.?annotations['etcd.quorate.dev/kept-until'].hasValue()
+    name: belongsToMember
+  - expression: '!variables.belongsToMember ? '''' : ''To give this member a new volume
+      and lose no data, run `kubectl quorate -n '' + request.namespace + '' replace
+      '' + params.metadata.name + '' '' + params.metadata.name + oldObject.metadata.name.find(''-[0-9]+$'')
+      + ''`. '''
+    name: replaceAdvice
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -33,7 +33,6 @@ spec:
     reason: Forbidden
     messageExpression: >-
       'EtcdCluster "' + params.metadata.name + '" needs this certificate authority. ' +
-      'If you also deleted its PVCs by mistake, do not delete its pods or the EtcdCluster: Quorate moves the data of running members to new volumes. ' +
       'To remove the cluster, delete the EtcdCluster first. To delete only this Secret, first run: ' +
       'kubectl label secret -n ' + request.namespace + ' ' + oldObject.metadata.name + ' etcd.quorate.dev/ca-'
 ---

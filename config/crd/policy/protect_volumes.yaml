@@ -1,5 +1,5 @@
-# Kubernetes keeps a deleted PVC only while a pod uses it, and Quorate can move its data only while there is a quorum.
-# So a PVC that may have the last copy of its data cannot be deleted: docs/decisions/0065-deletion-guards.md.
+# One command can delete all PVCs and pods of a healthy cluster, before any status shows it.
+# So a PVC with data can be deleted only if it has an annotation: docs/decisions/0065-deletion-guards.md#pvcs.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -21,10 +21,13 @@ spec:
       operations: [DELETE]
       resources: [persistentvolumeclaims]
   matchConditions:
-  - name: data-of-this-cluster
+  - name: of-this-cluster
+    expression: oldObject.metadata.labels['etcd.quorate.dev/cluster'] == params.metadata.name
+  # A bound PVC that is older than its EtcdCluster may have lost the annotations of an earlier one.
+  - name: may-have-data
     expression: >-
-      oldObject.metadata.labels['etcd.quorate.dev/cluster'] == params.metadata.name &&
-      oldObject.metadata.?annotations['etcd.quorate.dev/formed'].orValue('') != ''
+      ['formed', 'joining', 'foreign', 'superseded-by-epoch'].exists(key, oldObject.metadata.?annotations['etcd.quorate.dev/' + key].orValue('') != '') ||
+      has(oldObject.spec.volumeName) && timestamp(oldObject.metadata.creationTimestamp) < timestamp(params.metadata.creationTimestamp)
   variables:
   - name: terminating
     expression: has(oldObject.metadata.deletionTimestamp) || has(params.metadata.deletionTimestamp) || has(namespaceObject.metadata.deletionTimestamp)
@@ -33,24 +36,30 @@ spec:
     expression: oldObject.metadata.?ownerReferences.orValue([]).exists(owner, owner.kind == 'EtcdCluster' && owner.uid != params.metadata.uid)
   - name: permission
     expression: oldObject.metadata.?annotations['etcd.quorate.dev/allow-deletion'].orValue('')
-  # The operator sets if-unchanged, and deletes with a precondition. If that fails, the annotation opens nothing to kubectl or a clean-up tool.
-  - name: isAllowed
+  # The operator deletes with a precondition, which kubectl never sends. It first sets if-unchanged. If admission refuses
+  # that update, it sends a grace period of 0 instead.
+  - name: isFromOperator
     expression: >-
-      variables.permission == 'true' ||
-      variables.permission == 'if-unchanged' && request.?options.?preconditions.?resourceVersion.hasValue()
-  # Why the PVC may have the last copy of its data. It is empty if the running members have that data.
-  - name: risk
+      request.?options.?preconditions.?resourceVersion.hasValue() &&
+      (variables.permission == 'if-unchanged' || request.options.?gracePeriodSeconds.orValue(-1) == 0)
+  # The PVCs from before a restore have the ordinals of running members, which must not be replaced for them.
+  - name: belongsToMember
     expression: >-
-      oldObject.metadata.?annotations['etcd.quorate.dev/superseded-by-epoch'].hasValue() ? 'keeps it for the rollback of a restore' :
-      params.spec.?hibernated.orValue(false) ? 'is hibernated' :
-      params.?status.?conditions.orValue([]).exists(c, c.type == 'QuorumAvailable' && c.status == 'True') ? '' : 'reports no quorum'
+      oldObject.metadata.?annotations['etcd.quorate.dev/member'].hasValue() &&
+      !oldObject.metadata.?annotations['etcd.quorate.dev/superseded-by-epoch'].hasValue() &&
+      !oldObject.metadata.?annotations['etcd.quorate.dev/kept-until'].hasValue()
+  - name: replaceAdvice
+    expression: >-
+      !variables.belongsToMember ? '' :
+      'To give this member a new volume and lose no data, run `kubectl quorate -n ' + request.namespace + ' replace ' + params.metadata.name + ' ' +
+      params.metadata.name + oldObject.metadata.name.find('-[0-9]+$') + '`. '
   validations:
-  - expression: variables.terminating || variables.hasFormerOwner || variables.isAllowed || variables.risk == ''
+  - expression: variables.permission == 'true' || variables.isFromOperator || variables.terminating || variables.hasFormerOwner
     reason: Forbidden
     messageExpression: >-
-      'This PVC may have the last copy of its data, because EtcdCluster "' + params.metadata.name + '" ' + variables.risk + '. ' +
-      'To remove the cluster, delete the EtcdCluster first. To delete only this PVC and lose its data, first run: ' +
-      'kubectl annotate --overwrite pvc -n ' + request.namespace + ' ' + oldObject.metadata.name + ' etcd.quorate.dev/allow-deletion=true'
+      'This PVC is protected, because it may have data of EtcdCluster "' + params.metadata.name + '". ' + variables.replaceAdvice +
+      'To remove the cluster, delete the EtcdCluster first. To delete this PVC and its data anyway, first run ' +
+      '`kubectl -n ' + request.namespace + ' annotate --overwrite pvc ' + oldObject.metadata.name + ' etcd.quorate.dev/allow-deletion=true`.'
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -1,6 +1,6 @@
 package advice
 
-// deletePVCs first overrides the admission policy that protects the last copy of the data. It does not wait for the
+// deletePVCs first overrides the admission policy that protects each PVC with data. It does not wait for the
 // PVCs, because they stay until their pods are gone.
 func deletePVCs(e *entry) {
 	kubectl("annotate --overwrite pvc {pvcs...} " + group + "/allow-deletion=true")(e)

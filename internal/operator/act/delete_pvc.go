@@ -60,20 +60,22 @@ func (a *Actor) deletePVCAndPod(ctx context.Context, pvc *corev1.PersistentVolum
 // resourceVersion precondition, so a PVC stays protected from users if the operator crashes or its deletion fails.
 const allowIfUnchanged = "if-unchanged"
 
-// deletePVC deletes a PVC if it is unchanged since it was read and checked. It first annotates a PVC with data for
+// deletePVC deletes a PVC if it is unchanged since it was read and checked. It first annotates the PVC for
 // config/crd/policy/protect_volumes.yaml. The patch has an optimistic lock, and the deletion has the patched
 // resourceVersion as its precondition, so any other write in between causes a conflict.
 func (a *Actor) deletePVC(ctx context.Context, pvc *corev1.PersistentVolumeClaim) error {
-	hasData := pvc.Annotations[v1alpha1.AnnotationFormed] != ""
-	permission := pvc.Annotations[v1alpha1.AnnotationAllowDeletion]
-	isAllowed := permission == "true" || permission == allowIfUnchanged
+	if permission := pvc.Annotations[v1alpha1.AnnotationAllowDeletion]; permission == "true" || permission == allowIfUnchanged {
+		return a.deleteIfUnchanged(ctx, pvc)
+	}
 
-	if hasData && !isAllowed {
-		err := a.annotatePVC(ctx, pvc, func(annotations map[string]string) { annotations[v1alpha1.AnnotationAllowDeletion] = allowIfUnchanged })
-		// A policy or a LimitRange may refuse all updates of the PVC. A cluster with a quorum can still replace its member.
-		if isRefused := admission.IsDenial(err) || apierrors.IsForbidden(err); client.IgnoreNotFound(err) != nil && !isRefused {
-			return err
-		}
+	err := a.annotatePVC(ctx, pvc, func(annotations map[string]string) { annotations[v1alpha1.AnnotationAllowDeletion] = allowIfUnchanged })
+	if admission.IsDenial(err) || apierrors.IsForbidden(err) {
+		// A policy or a LimitRange may refuse all updates of the very PVC that must go. A grace period has no effect on a
+		// PVC, and Quorate's policy takes it in place of the annotation.
+		return a.deleteIfUnchanged(ctx, pvc, client.GracePeriodSeconds(0))
+	}
+	if err != nil {
+		return client.IgnoreNotFound(err)
 	}
 
 	return a.deleteIfUnchanged(ctx, pvc)

@@ -352,8 +352,8 @@ func unprotectPVCs(s *story, names string) []string {
 	return foundIf(!slices.ContainsFunc(s.unprotectedPVCs, func(name string) bool { return findPVC(s, name) == nil }))
 }
 
-// findUnprotectedPVC stands for the admission policy that protects the last copy of the data. It is stricter, because
-// a quorum may be lost before the user runs a command.
+// findUnprotectedPVC stands for the admission policy that protects each PVC with data. It is stricter, because an empty
+// PVC may get data before the user runs a command.
 func findUnprotectedPVC(s *story, name string) []string {
 	if !slices.Contains(s.unprotectedPVCs, name) {
 		return nil
