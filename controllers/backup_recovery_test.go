@@ -76,6 +76,55 @@ func TestRecoveryCheck(t *testing.T) {
 	s.wantRecoveryHealth(metav1.ConditionFalse, "BackupBlocked", "lacks the key identities")
 }
 
+// TestMomentLeftInBootstrap verifies that a moment after the newest backup breaks the recovery at once, although the check selects
+// that backup and has no objection.
+func TestMomentLeftInBootstrap(t *testing.T) {
+	t.Parallel()
+	s := newRecoveryFixture(t)
+	want := func(status metav1.ConditionStatus, reason string, check v1alpha1.RecoveryPointCheck) {
+		t.Helper()
+		s.wantRecoveryHealth(status, reason, "")
+		if got := getCluster(t, s.cluster).Status.RecoveryPoint; got.Check != check {
+			t.Errorf("with %s, status.recoveryPoint is %+v, want the check %q", reason, got, check)
+		}
+	}
+	s.runRecoveryCheck("")
+	want(metav1.ConditionTrue, "BackupRecent", "")
+
+	s.updateCluster(func(c *v1alpha1.EtcdCluster) {
+		c.Spec.Bootstrap.Restore.At = s.now.Add(time.Minute).Format(time.RFC3339)
+	})
+	want(metav1.ConditionFalse, "RecoveryBroken", v1alpha1.RecoveryCheckFailed)
+	s.runRecoveryCheck("")
+	want(metav1.ConditionFalse, "RecoveryBroken", v1alpha1.RecoveryCheckFailed)
+	s.wantSteadyState()
+
+	remove := cure.Follow(t, advice.RecoverNewestBackup).Reached(s.backupHealthMessage())
+	runCommand(t, remove.Command())
+	want(metav1.ConditionUnknown, "CheckingRecovery", v1alpha1.RecoveryCheckPending)
+	s.runRecoveryCheck("")
+	want(metav1.ConditionTrue, "BackupRecent", "")
+	remove.Cured(s.backupHealthReason())
+}
+
+// TestChangeDuringDrill verifies that a drill proves only the settings with which it began, and is repeated once.
+func TestChangeDuringDrill(t *testing.T) {
+	t.Parallel()
+	s := newDrillFixture(t)
+	s.etcd.SetHash(expectedHash)
+	first := s.wantDrillStarted()
+	s.recreateStore(bucketURL)
+	s.makeClusterReady(first)
+
+	outdated := s.wantScheduleCondition(v1alpha1.ConditionDrillSucceeded, metav1.ConditionUnknown, "DrillOutdated", "no longer counts").Status
+	if outdated.LastDrill.Result != v1alpha1.DrillOutdated || outdated.LastSuccessfulDrillTime != nil {
+		t.Errorf("the last drill is %+v, and has succeeded at %v", outdated.LastDrill, outdated.LastSuccessfulDrillTime)
+	}
+
+	s.makeClusterReady(s.wantDrillStarted())
+	s.wantDrillFinished(v1alpha1.DrillEqual, metav1.ConditionTrue, "DrillEqual", s.backupName)
+}
+
 // TestRecoveryBrokenBySpec verifies each manifest that would not bring the cluster back, and that a declared copy is exempt.
 func TestRecoveryBrokenBySpec(t *testing.T) {
 	t.Parallel()

@@ -142,7 +142,7 @@ func (r *EtcdBackupScheduleReconciler) updateStatus(ctx context.Context, planned
 	s, desired := planned.Scope.Schedule, planned.Status(r.Observer.Self, r.now())
 	setDrillMetrics(client.ObjectKeyFromObject(s), desired)
 	setArchiveMetrics(client.ObjectKeyFromObject(s), planned.Archive.Decision, r.Observer.Now())
-	if equality.Semantic.DeepEqual(s.Status, desired) {
+	if equality.Semantic.DeepEqual(planned.Scope.StoredStatus, desired) {
 		return nil
 	}
 
@@ -155,7 +155,7 @@ func (r *EtcdBackupScheduleReconciler) updateStatus(ctx context.Context, planned
 
 // reportConditionChanges emits one Event for each condition whose status or reason has changed.
 func (r *EtcdBackupScheduleReconciler) reportConditionChanges(ctx context.Context, planned *backups.Plan, conditions []metav1.Condition) {
-	s := planned.Scope.Schedule
+	s, stored := planned.Scope.Schedule, planned.Scope.StoredStatus.Conditions
 	for _, c := range conditions {
 		isWarning := c.Status == metav1.ConditionFalse && c.Reason != string(reason.ArchivePaused)
 		switch c.Type {
@@ -172,7 +172,7 @@ func (r *EtcdBackupScheduleReconciler) reportConditionChanges(ctx context.Contex
 			isWarning = planned.NeedsAttention()
 		}
 
-		if previous := meta.FindStatusCondition(s.Status.Conditions, c.Type); previous == nil || previous.Status != c.Status || previous.Reason != c.Reason {
+		if previous := meta.FindStatusCondition(stored, c.Type); previous == nil || previous.Status != c.Status || previous.Reason != c.Reason {
 			log.FromContext(ctx).Info(c.Message, "condition", c.Type, "status", c.Status, "reason", c.Reason)
 			r.recordEvent(s, nil, isWarning, c.Reason, c.Type, c.Message)
 		}

@@ -192,6 +192,7 @@ func backupHealthChanged() predicate.Predicate {
 				!old.Status.LastSuccessfulDrillTime.Equal(updated.Status.LastSuccessfulDrillTime) ||
 				!equality.Semantic.DeepEqual(archive.PublishedCondition(old), archive.PublishedCondition(updated)) ||
 				!old.Status.LastStoreCheckTime.Equal(updated.Status.LastStoreCheckTime) || (old.Status.Recovery == nil) != (updated.Status.Recovery == nil) ||
+				old.Status.Record.LastStoreCheckInputs != updated.Status.Record.LastStoreCheckInputs ||
 				!equality.Semantic.DeepEqual(old.Status.LastDrill, updated.Status.LastDrill) ||
 				backups.RetentionWarning(old).String() != backups.RetentionWarning(updated).String() ||
 				backups.ScheduleBlocker(old).String() != backups.ScheduleBlocker(updated).String()

@@ -281,7 +281,8 @@ const (
 	FormerBackupsFound Reason = "FormerBackupsFound"
 	// RecoveryBroken: after a disaster, spec.bootstrap would not restore the newest backup of this cluster.
 	RecoveryBroken Reason = "RecoveryBroken"
-	// CheckingRecovery: there is a verified backup, and it is not known yet whether spec.bootstrap would restore it.
+	// CheckingRecovery: there is a verified backup, and it is not known yet whether a recovery would restore it, as after
+	// a change of spec.bootstrap, the store or its keys.
 	CheckingRecovery Reason = "CheckingRecovery"
 	// DescendantFound: another cluster was restored from this one, and writes backups to the same store under the same name.
 	DescendantFound Reason = "DescendantFound"

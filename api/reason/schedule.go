@@ -53,6 +53,8 @@ const (
 	CheckingStore Reason = "CheckingStore"
 	// StoreChecked: the store was checked, and all backups are present. Data of failed attempts was removed.
 	StoreChecked Reason = "StoreChecked"
+	// StoreChanged: the store or its keys have changed since the last check. The next check begins at once, unless the schedule is paused.
+	StoreChanged Reason = "StoreChanged"
 	// StoreCheckFailed: the store could not be checked. It is checked again within ten minutes.
 	StoreCheckFailed Reason = "StoreCheckFailed"
 	// MissingInStore: the data of a backup is missing in the store. It no longer counts as a backup.
@@ -91,6 +93,9 @@ const (
 	DrillDifferent Reason = "DrillDifferent"
 	// DrillNotComparable: the last drill restored a cluster, but there was nothing to compare its data with.
 	DrillNotComparable Reason = "DrillNotComparable"
+	// DrillOutdated: the store, its keys, spec.bootstrap or the timeline has changed since the last drill. The next drill
+	// begins once the store is checked, and has a backup.
+	DrillOutdated Reason = "DrillOutdated"
 	// DrillTimedOut: the last drill took longer than spec.drill.timeout.
 	DrillTimedOut Reason = "DrillTimedOut"
 	// DrillNameTaken: an EtcdCluster with the name of the drill exists and does not belong to the schedule.

@@ -88,7 +88,7 @@ type BackupDrillRun struct {
 }
 
 // DrillResult is the result of a drill.
-// +kubebuilder:validation:Enum=Equal;Different;NotComparable;Failed;TimedOut
+// +kubebuilder:validation:Enum=Equal;Different;NotComparable;Failed;TimedOut;Outdated
 type DrillResult string
 
 const (
@@ -102,6 +102,8 @@ const (
 	DrillFailed DrillResult = "Failed"
 	// DrillTimedOut means that the drill did not finish within spec.drill.timeout.
 	DrillTimedOut DrillResult = "TimedOut"
+	// DrillOutdated means that the drill found no problem, and that what it tested has changed since.
+	DrillOutdated DrillResult = "Outdated"
 )
 
 // BackupDrillEnd is a drill that has finished.
@@ -123,6 +125,8 @@ type BackupDrillEnd struct {
 	// Result of the drill. Equal: the restored cluster has the same hash of all keys and their
 	// history as the source cluster had. Different: the hashes differ. NotComparable: there is
 	// nothing to compare with. Failed or TimedOut: the temporary cluster never served.
+	// Outdated replaces Equal and NotComparable after a change of the store, its keys, the
+	// cluster's `spec.bootstrap` or its timeline.
 	// +required
 	Result DrillResult `json:"result"`
 

@@ -210,7 +210,8 @@ type EtcdBackupScheduleStatus struct {
 	LastStoreCheckTime *metav1.Time `json:"lastStoreCheckTime,omitempty"`
 
 	// What `spec.bootstrap` of the cluster would restore from this store, as of the last check.
-	// Not set if the bootstrap does not continue from this store.
+	// Not set if the bootstrap does not continue from this store, nor between a change of the
+	// bootstrap, the store or its keys and the next check.
 	// +optional
 	Recovery *RecoveryCheck `json:"recovery,omitempty"`
 
@@ -244,7 +245,8 @@ type EtcdBackupScheduleStatus struct {
 	// +optional
 	LastDrill *BackupDrillEnd `json:"lastDrill,omitempty"`
 
-	// When a drill last ended with the result Equal.
+	// When a drill last ended with the result Equal. Not set if the store, its keys, the cluster's
+	// `spec.bootstrap` or its timeline has changed since.
 	// +optional
 	LastSuccessfulDrillTime *metav1.Time `json:"lastSuccessfulDrillTime,omitempty"`
 
@@ -273,6 +275,10 @@ type ScheduleRecord struct {
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	LastStoreCheckScope string `json:"lastStoreCheckScope,omitempty"`
+
+	// The store and the keys for which the result of that check holds.
+	// +optional
+	LastStoreCheckInputs InputHashes `json:"lastStoreCheckInputs,omitzero"`
 
 	// UID of the Job of that check.
 	// +kubebuilder:validation:MaxLength=64
@@ -308,7 +314,11 @@ type ScheduleRecord struct {
 	// +optional
 	DefaultArchive DefaultArchive `json:"defaultArchive,omitempty"`
 
-	// Hash of the cluster's `spec.bootstrap`, if the last drill has used that. After a change, a failed drill runs again at once.
+	// The store, the keys and the timeline for which the result of the last drill holds. After a change, the drill is repeated.
+	// +optional
+	LastDrillInputs InputHashes `json:"lastDrillInputs,omitzero"`
+
+	// Hash of the cluster's `spec.bootstrap`, if the last drill has used that. After a change, the drill is repeated.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	LastDrillBootstrap string `json:"lastDrillBootstrap,omitempty"`
@@ -316,7 +326,7 @@ type ScheduleRecord struct {
 
 // RecoveryCheck is the result of selecting a backup as a disaster recovery would.
 type RecoveryCheck struct {
-	// Hash of the bootstrap, the store and the timeline for which the result holds.
+	// Hash of the bootstrap and the timeline for which the result holds.
 	// +kubebuilder:validation:MaxLength=64
 	// +required
 	Scope string `json:"scope"`
@@ -381,7 +391,7 @@ const (
 	ConditionScheduled = "Scheduled"
 	// ConditionHealthy: True: the last backup of this schedule is verified and recent.
 	ConditionHealthy = "Healthy"
-	// ConditionStoreChecked: True: the store was checked, and all backups are present.
+	// ConditionStoreChecked: True: the store was checked, and all backups are present. Unknown: the store or its keys have changed since.
 	ConditionStoreChecked = "StoreChecked"
 	// ConditionRetentionApplied: True: retention works, and the message says what it deletes next. False: a change would delete
 	// most backups, a rule cannot be meant as it is, or a deletion fails. Absent if the schedule keeps everything.

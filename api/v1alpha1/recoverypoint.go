@@ -29,10 +29,27 @@ type RecoveryPoint struct {
 	// +optional
 	ArchiveInterval *Duration `json:"archiveInterval,omitempty"`
 
-	// When a drill last restored the data that was backed up.
+	// Set if `backup` and `archive` do not tell what a disaster would leave. Pending: the store, its
+	// keys or `spec.bootstrap` is not checked as it is now. Failed: a recovery would not reach the
+	// newest state.
+	// +optional
+	Check RecoveryPointCheck `json:"check,omitempty"`
+
+	// When a drill last restored the data that was backed up, with the present store, keys and `spec.bootstrap`.
 	// +optional
 	LastSuccessfulDrillTime *metav1.Time `json:"lastSuccessfulDrillTime,omitempty"`
 }
+
+// RecoveryPointCheck says why a recovery is not known to reach the recovery point.
+// +kubebuilder:validation:Enum=Pending;Failed
+type RecoveryPointCheck string
+
+const (
+	// RecoveryCheckPending means that no check covers the present settings.
+	RecoveryCheckPending RecoveryPointCheck = "Pending"
+	// RecoveryCheckFailed means that a recovery would stop, or would restore other data.
+	RecoveryCheckFailed RecoveryPointCheck = "Failed"
+)
 
 // ArchiveCoverage says which writes after the newest backup can be restored.
 // +kubebuilder:validation:Enum=Current;Interrupted;None

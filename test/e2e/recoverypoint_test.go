@@ -8,9 +8,12 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestRecoveryPointAndDrill verifies that the end of the archive gets from a real archiver to the plugin, and that a requested drill shows there.
+// TestRecoveryPointAndDrill verifies that the end of the archive gets from a real archiver to the plugin, that a requested drill shows there,
+// and that a change of spec.bootstrap ends these results.
 func TestRecoveryPointAndDrill(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
@@ -34,4 +37,23 @@ func TestRecoveryPointAndDrill(t *testing.T) {
 	drilled := s.runKubectl("get", "etcdbackupschedule", "rare", "-o", "jsonpath={.status.lastSuccessfulDrillTime}")
 	s.waitForField(drilled, "etcdcluster/"+s.name, "{.status.recoveryPoint.lastSuccessfulDrillTime}")
 	assertContains(t, s.runPlugin("status", s.name, "-o", "json"), "The last successful drill")
+
+	// The results were for a manifest without a bootstrap. A moment after the newest backup passes the check, and loses the later writes.
+	setRestore := func(restore string) {
+		s.runKubectl("patch", "etcdcluster", s.name, "--type=merge", "-p", "spec: {bootstrap: {restore: "+restore+"}}")
+	}
+	setRestore(fmt.Sprintf("{revision: %d}", s.revision()-1))
+	s.waitForField("RecoveryBroken Failed", "etcdcluster/"+s.name, `{.status.conditions[?(@.type=="BackupHealthy")].reason} {.status.recoveryPoint.check}`)
+
+	// The check and the drill follow by themselves.
+	setRestore("{revision: null}")
+	s.waitForHealthy("would restore the newest backup")
+	eventually(t, 2*longTimeout, "the drill is repeated with the bootstrap", func(context.Context) error {
+		schedule := &v1alpha1.EtcdBackupSchedule{}
+		s.read("rare", schedule)
+		if status := schedule.Status; status.LastSuccessfulDrillTime == nil || status.Record.LastDrillBootstrap == "" {
+			return fmt.Errorf("the last drill is %+v; %s", status.LastDrill, formatConditions(status.Conditions))
+		}
+		return nil
+	})
 }

@@ -1807,12 +1807,17 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: backupTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: check
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.RecoveryPointCheck
     - name: lastSuccessfulDrillTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: scheduled
       type:
         scalar: boolean
+- name: com.github.quorate.quorate.api.v1alpha1.RecoveryPointCheck
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.RequestPhase
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.RequestStatus
@@ -2006,9 +2011,15 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: lastDrillBootstrap
       type:
         scalar: string
+    - name: lastDrillInputs
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.InputHashes
     - name: lastStoreCheckFailed
       type:
         scalar: boolean
+    - name: lastStoreCheckInputs
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.InputHashes
     - name: lastStoreCheckJobUID
       type:
         scalar: string

@@ -1634,12 +1634,15 @@ spec:
                       Result of the drill. Equal: the restored cluster has the same hash of all keys and their
                       history as the source cluster had. Different: the hashes differ. NotComparable: there is
                       nothing to compare with. Failed or TimedOut: the temporary cluster never served.
+                      Outdated replaces Equal and NotComparable after a change of the store, its keys, the
+                      cluster's `spec.bootstrap` or its timeline.
                     enum:
                     - Equal
                     - Different
                     - NotComparable
                     - Failed
                     - TimedOut
+                    - Outdated
                     type: string
                   startTime:
                     description: When the drill started.
@@ -1676,7 +1679,9 @@ spec:
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
               lastSuccessfulDrillTime:
-                description: When a drill last ended with the result Equal.
+                description: |-
+                  When a drill last ended with the result Equal. Not set if the store, its keys, the cluster's
+                  `spec.bootstrap` or its timeline has changed since.
                 maxLength: 35
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
@@ -1789,8 +1794,38 @@ spec:
                   lastDrillBootstrap:
                     maxLength: 64
                     type: string
+                  lastDrillInputs:
+                    properties:
+                      secrets:
+                        maxLength: 32
+                        type: string
+                      settings:
+                        maxLength: 32
+                        type: string
+                      store:
+                        maxLength: 32
+                        type: string
+                      timeline:
+                        maxLength: 32
+                        type: string
+                    type: object
                   lastStoreCheckFailed:
                     type: boolean
+                  lastStoreCheckInputs:
+                    properties:
+                      secrets:
+                        maxLength: 32
+                        type: string
+                      settings:
+                        maxLength: 32
+                        type: string
+                      store:
+                        maxLength: 32
+                        type: string
+                      timeline:
+                        maxLength: 32
+                        type: string
+                    type: object
                   lastStoreCheckJobUID:
                     maxLength: 64
                     type: string
@@ -2046,7 +2081,8 @@ spec:
               recovery:
                 description: |-
                   What `spec.bootstrap` of the cluster would restore from this store, as of the last check.
-                  Not set if the bootstrap does not continue from this store.
+                  Not set if the bootstrap does not continue from this store, nor between a change of the
+                  bootstrap, the store or its keys and the next check.
                 properties:
                   backup:
                     description: Name in the store of the backup that a recovery would
@@ -2060,8 +2096,8 @@ spec:
                     maxLength: 2048
                     type: string
                   scope:
-                    description: Hash of the bootstrap, the store and the timeline
-                      for which the result holds.
+                    description: Hash of the bootstrap and the timeline for which
+                      the result holds.
                     maxLength: 64
                     type: string
                 required:

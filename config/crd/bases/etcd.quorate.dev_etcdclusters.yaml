@@ -4809,9 +4809,18 @@ spec:
                     maxLength: 35
                     pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
+                  check:
+                    description: |-
+                      Set if `backup` and `archive` do not tell what a disaster would leave. Pending: the store, its
+                      keys or `spec.bootstrap` is not checked as it is now. Failed: a recovery would not reach the
+                      newest state.
+                    enum:
+                    - Pending
+                    - Failed
+                    type: string
                   lastSuccessfulDrillTime:
                     description: When a drill last restored the data that was backed
-                      up.
+                      up, with the present store, keys and `spec.bootstrap`.
                     maxLength: 35
                     pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string

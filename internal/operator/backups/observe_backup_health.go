@@ -52,7 +52,8 @@ func (o Observer) ObserveExternalHealth(ctx context.Context, name client.ObjectK
 	return h, true, err
 }
 
-// evaluateBackupHealth returns the health of all backups of a source. c is nil for an external etcd.
+// evaluateBackupHealth returns the health of all backups of a source. c is nil for an external etcd. It drops the outdated results
+// from schedules.
 func (o Observer) evaluateBackupHealth(
 	ctx context.Context, namespace string, cluster summary.Cluster, c *v1alpha1.EtcdCluster, schedules []v1alpha1.EtcdBackupSchedule,
 ) (health.Health, error) {
@@ -72,45 +73,67 @@ func (o Observer) evaluateBackupHealth(
 		if err != nil {
 			return health.Health{}, err
 		}
-		sources = append(sources, summarizeSchedule(&schedules[i], c, store))
+		// The controller of the schedule may not have seen a change yet.
+		s := &schedules[i]
+		s.Status = scope.HashResultInputs(s, c, store, backups.Items).DropOutdated(s.Status, o.Now())
+		sources = append(sources, summarizeSchedule(s, c, store))
 	}
-	h := o.checkStorePVC(ctx, health.Of(clusterBackups, sources, cluster, o.Now()), backups.Items)
-	if c != nil {
-		h.RecoveryPoint = summarizeRecoveryPoint(h, clusterBackups, schedules)
+
+	h, err := o.checkLastStore(ctx, health.Of(clusterBackups, sources, cluster, o.Now()), backups.Items)
+	if err != nil || c == nil {
+		return h, err
 	}
-	if storeref.OfRecovery(c) == "" {
-		if c != nil && c.Spec.Bootstrap != nil {
-			h = h.WithoutRecovery(c.Spec.Bootstrap.Copy,
-				advice.RecoverNewestBackup.With("store", cmp.Or(findOwnStore(c, schedules), c.Spec.StoreName)).If(c.Spec.Bootstrap.Restore != nil))
+
+	switch {
+	case storeref.OfRecovery(c) != "":
+		recovery, err := o.observeRecovery(ctx, c, schedules, backups.Items)
+		if err != nil {
+			return h, err
 		}
-		return h, nil
+		h = h.WithRecovery(recovery, cluster)
+	case c.Spec.Bootstrap != nil:
+		h = h.WithoutRecovery(c.Spec.Bootstrap.Copy,
+			advice.RecoverNewestBackup.With("store", cmp.Or(findOwnStore(c, schedules), c.Spec.StoreName)).If(c.Spec.Bootstrap.Restore != nil))
 	}
-	recovery, err := o.observeRecovery(ctx, c, schedules, backups.Items)
-	return h.WithRecovery(recovery, cluster), err
+	h.RecoveryPoint = summarizeRecoveryPoint(c, h, clusterBackups, schedules)
+	return h, nil
 }
 
-// checkStorePVC changes the health from recent or blocked to missing if the PVC with the last backup is deleted or terminating.
+// checkLastStore adds to the health that no EtcdBackupStore or no PVC leads to the last verified backup any more.
+func (o Observer) checkLastStore(ctx context.Context, h health.Health, backups []v1alpha1.EtcdBackup) (health.Health, error) {
+	i := slices.IndexFunc(backups, func(b v1alpha1.EtcdBackup) bool { return b.Name == h.LastVerifiedName })
+	if i < 0 || backups[i].Status.StoreURL == "" {
+		return h, nil
+	}
+	b := &backups[i]
+
+	_, problem, err := o.GetStoreOfBackup(ctx, b, nil)
+	if problem != nil {
+		h = h.WithoutStore(message.Newf("No store leads to the last verified backup. %s", problem.Message).Advise(problem.Advice...))
+	}
+	return o.checkStorePVC(ctx, h, b), err
+}
+
+// checkStorePVC changes the health to missing if the PVC with the last backup is deleted or terminating, unless it has a worse problem.
 // Finished Jobs keep a terminating PVC for up to a day, and its data can be rescued only until then. If the PVC cannot
 // be read, the health is returned unchanged.
-func (o Observer) checkStorePVC(ctx context.Context, h health.Health, backups []v1alpha1.EtcdBackup) health.Health {
-	if h.State != health.Recent && h.State != health.Blocked {
+func (o Observer) checkStorePVC(ctx context.Context, h health.Health, b *v1alpha1.EtcdBackup) health.Health {
+	name := resource.StorePVCName(v1alpha1.EtcdBackupStoreSpec{URL: b.Status.StoreURL})
+	if name == "" || !slices.Contains([]health.State{health.Recent, health.CheckingRecovery, health.Blocked}, h.State) {
 		return h
 	}
-	for i := range backups {
-		b := &backups[i]
-		name := resource.StorePVCName(v1alpha1.EtcdBackupStoreSpec{URL: b.Status.StoreURL})
-		if b.Name != h.LastVerifiedName || name == "" {
-			continue
-		}
-		pvc := &corev1.PersistentVolumeClaim{}
-		switch err := o.Live.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: name}, pvc); {
-		case apierrors.IsNotFound(err):
-			h.State, h.Message = health.Missing, message.Newf("PVC %q with the last verified backup, EtcdBackup %q, does not exist any more", name, b.Name).
-				Advise(advice.CreateStorePVC.With("pvc", name), advice.MakeNewBackup.With("store", b.Status.StoreName))
-		case err == nil && pvc.DeletionTimestamp != nil:
-			h.State, h.Message = health.Missing, message.Newf("PVC %q with the last verified backup, EtcdBackup %q, is being deleted", name, b.Name).
-				Advise(advice.RetainStoreVolume.With("volume", pvc.Spec.VolumeName))
-		}
+
+	pvc := &corev1.PersistentVolumeClaim{}
+	switch err := o.Live.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: name}, pvc); {
+	case apierrors.IsNotFound(err):
+		h.Message = message.Newf("PVC %q with the last verified backup, EtcdBackup %q, does not exist any more", name, b.Name).
+			Advise(advice.CreateStorePVC.With("pvc", name), advice.MakeNewBackup.With("store", b.Status.StoreName))
+	case err == nil && pvc.DeletionTimestamp != nil:
+		h.Message = message.Newf("PVC %q with the last verified backup, EtcdBackup %q, is being deleted", name, b.Name).
+			Advise(advice.RetainStoreVolume.With("volume", pvc.Spec.VolumeName))
+	default:
+		return h
 	}
+	h.State, h.Check = health.Missing, v1alpha1.RecoveryCheckFailed
 	return h
 }

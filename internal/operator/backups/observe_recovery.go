@@ -13,12 +13,14 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// observeRecovery returns what is known about the disaster recovery of a cluster whose bootstrap continues from a store. The result
-// of a check counts only for the settings with which it ran.
+// observeRecovery returns what is known about the disaster recovery of a cluster whose bootstrap continues from a store.
 func (o Observer) observeRecovery(
 	ctx context.Context, c *v1alpha1.EtcdCluster, schedules []v1alpha1.EtcdBackupSchedule, backups []v1alpha1.EtcdBackup,
 ) (health.Recovery, error) {
-	r := health.Recovery{Store: storeref.OfRecovery(c), NamesOneBackup: backuppod.SelectForBootstrap(c).IsNamed(), OwnStore: findOwnStore(c, schedules)}
+	selection := backuppod.SelectForBootstrap(c)
+	r := health.Recovery{
+		Store: storeref.OfRecovery(c), NamesOneBackup: selection.IsNamed(), NamesMoment: selection.HasMoment(), OwnStore: findOwnStore(c, schedules),
+	}
 	store, _, err := o.GetStore(ctx, c.Namespace, r.Store)
 	r.NamesOtherData = !observe.SelectsOwnNewestBackup(c, *c.Spec.Bootstrap.Restore)
 	if store == nil {
@@ -32,10 +34,11 @@ func (o Observer) observeRecovery(
 		}
 		if s.Spec.Suspend {
 			r.SuspendedSchedule = s.Name
-			continue
+		} else {
+			r.Scheduled = true
 		}
-		r.Scheduled = true
-		if check := s.Status.Recovery; check != nil && check.Scope == scope.RecoveryScope(c, store, r.HasBackup) {
+		// The result of a suspended schedule is never renewed, so it counts only without an active one.
+		if check := s.Status.Recovery; check != nil && (!s.Spec.Suspend || r.OwnStore == "") {
 			r.Checked, r.Problem = true, cmp.Or(r.Problem, check.Problem)
 		}
 	}

@@ -10,9 +10,14 @@ import (
 )
 
 // summarizeRecoveryPoint returns status.recoveryPoint of a cluster. backups are those of its current timeline.
-func summarizeRecoveryPoint(h health.Health, backups []summary.Backup, schedules []v1alpha1.EtcdBackupSchedule) *v1alpha1.RecoveryPoint {
+func summarizeRecoveryPoint(
+	c *v1alpha1.EtcdCluster, h health.Health, backups []summary.Backup, schedules []v1alpha1.EtcdBackupSchedule,
+) *v1alpha1.RecoveryPoint {
 	p := &v1alpha1.RecoveryPoint{
 		Scheduled: len(schedules) > 0, Backup: h.LastVerifiedName, BackupTime: scope.TimeOrNil(h.LastVerifiedTime), Archive: v1alpha1.ArchiveNone,
+	}
+	if h.LastVerifiedName != "" {
+		p.Check = h.Check
 	}
 
 	if s := observe.FindArchivingSchedule(schedules); s != nil {
@@ -22,6 +27,9 @@ func summarizeRecoveryPoint(h health.Health, backups []summary.Backup, schedules
 		}
 	}
 
+	if c.Status.ClusterID == "" { // The drills may be those of a former cluster with this name.
+		return p
+	}
 	for _, s := range schedules {
 		if drilled := s.Status.LastSuccessfulDrillTime; p.LastSuccessfulDrillTime == nil || p.LastSuccessfulDrillTime.Before(drilled) {
 			p.LastSuccessfulDrillTime = drilled.DeepCopy()

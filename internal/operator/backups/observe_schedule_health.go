@@ -46,7 +46,7 @@ func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, 
 	if checked := scope.PublishedCondition(s, v1alpha1.ConditionStoreChecked); checked.Reason == reason.StoreCheckFailed {
 		source.CheckFailure = checked.Message
 	}
-	source.RetentionWarning = RetentionWarning(s)
+	source.RetentionWarning, source.StoreChanged = RetentionWarning(s), scope.HasStoreChanged(s)
 	source.Blocker, source.UnreadableCount = ScheduleBlocker(s), int(s.Status.UnreadableBackups)
 	source.CheckedAt = ptr.Deref(s.Status.LastStoreCheckTime, metav1.Time{}).Time
 	source.FormerLineages = scope.FindFormerLineages(s, c, s.Status.StoredClusters)

@@ -91,6 +91,8 @@ func (p *Plan) Decide(now time.Time) {
 	check.Archive, check.Backups, check.MustYield = needs, p.Schedule.Observation.Backups, p.Schedule.HasAction()
 	p.Check.Decision = storecheck.Next(*check, now)
 
+	awaitsBackup := needs.Delay || p.Schedule.HasAction() || len(p.Schedule.Observation.RunningBackups()) > 0
+	p.Drill.Observation.AwaitsStore = awaitsBackup || check.StoreChanged || check.LastFailed
 	p.Drill.Decision = drill.Next(p.Drill.Observation, now)
 }
 

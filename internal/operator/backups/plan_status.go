@@ -24,6 +24,8 @@ func (p *Plan) Status(operator string, now metav1.Time) v1alpha1.EtcdBackupSched
 	for _, part := range p.Parts() {
 		part.WriteStatus(out)
 	}
+	// The inputs may have changed while a check or a drill ran.
+	out.EtcdBackupScheduleStatus = p.Scope.ResultInputs.DropOutdated(out.EtcdBackupScheduleStatus, now.Time)
 
 	printed := status.BackupHealthCondition(v1alpha1.ConditionHealthy, h, out.Printer)
 	healthy := scope.Condition{Status: printed.Status, Reason: reason.Reason(printed.Reason), Message: h.Message}
@@ -50,6 +52,7 @@ func (p *Plan) judgeHealth(now time.Time) health.Health {
 
 	if found := p.Check.Findings; found != nil {
 		source.CheckFailure, source.CheckedAt, source.UnreadableCount = message.Message{}, found.StartedAt, found.UnreadableCount
+		source.StoreChanged = false
 		source.FormerLineages = scope.FindFormerLineages(sc.Schedule, sc.Cluster, found.StoredClusters)
 		if !found.Failure.IsEmpty() {
 			_, source.CheckFailure = found.Summary()

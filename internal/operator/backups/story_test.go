@@ -42,8 +42,9 @@ import (
 //	made 2026-11-28T03:00        the status records a slot
 //	last NAME                    the status names that backup
 //	backup NAME CREATED running|failed|missing|hash|restore [leaving=..] [goes=..] [period=..] [retain]
-//	                             [outdated] [waiting=REASON] [stalled] [inherited] [adopted] [other-lineage]
+//	                             [outdated] [waiting=REASON] [stalled] [inherited] [adopted] [other-lineage] [former-store]
 //	new-scope                    the last store check was for another store or timeline
+//	store-changed                the result of that check was dropped, because the store or its keys have changed
 //	last-look-failed             the last store check failed
 //	former ID                    the store has backups of that unacknowledged lineage
 //	looked 2026-11-20T00:00      the status records a store check at that time
@@ -58,7 +59,7 @@ import (
 //	changed                      the last backup was for another timeline, store or key
 //	taken 2026-11-28T03:00       a stranger's EtcdBackup has the name of that slot
 //	no-store WORDS               the EtcdBackupStore does not exist
-//	recovery [no-store] [unscheduled] [empty] [unchecked] [named] [failed: PROBLEM]
+//	recovery [no-store] [unscheduled] [empty] [unchecked] [named] [moment] [failed: PROBLEM]
 //	wanted NAME                  a restore or a drill needs that backup
 //
 // `health` prints the backup health of that schedule, or of the given sources.
@@ -169,10 +170,12 @@ func (s *story) applyInput(key, value string) {
 		has := func(flag string) bool { return strings.Contains(flags, flag) }
 		s.recovery = &health.Recovery{
 			Store: "backups", OwnStore: "main", StoreFound: !has("no-store"), Scheduled: !has("unscheduled"), HasBackup: !has("empty"), Checked: !has("unchecked"),
-			NamesOneBackup: has("named"), NamesOtherData: has("named"), Problem: problem,
+			NamesOneBackup: has("named"), NamesMoment: has("moment"), NamesOtherData: has("named") || has("moment"), Problem: problem,
 		}
 	case "new-scope":
 		s.check.ScopeChanged = true
+	case "store-changed":
+		s.check.ScopeChanged, s.check.StoreChanged = true, true
 	case "last-look-failed":
 		s.check.LastFailed = true
 	case "former":
@@ -291,6 +294,9 @@ func (s *story) addBackup(words []string) {
 		if why, ok := strings.CutPrefix(word, "waiting="); ok {
 			b.WaitReason = why
 		}
+		if word == "former-store" {
+			b.Store = "s3://former"
+		}
 		if word == "stalled" {
 			b.Blocker = message.New("The Job's pod does not run")
 		}
@@ -346,7 +352,7 @@ func (s *story) evaluateHealth(now time.Time) health.Health {
 		sources = nil
 	}
 	for i := range sources {
-		sources[i].Store, sources[i].StoreName = storeURL, "main"
+		sources[i].Store, sources[i].StoreName, sources[i].StoreChanged = storeURL, "main", s.check.StoreChanged
 	}
 	h := health.Of(s.Backups, sources, s.Cluster, now)
 	if !h.OverdueAt.IsZero() {
@@ -400,6 +406,9 @@ func formatHealth(h health.Health) string {
 	}
 	if !h.OverdueAt.IsZero() {
 		state += " until " + summary.FormatTime(h.OverdueAt)
+	}
+	if h.Check != "" && h.LastVerifiedName != "" {
+		state += ", check " + string(h.Check)
 	}
 	return fmt.Sprintf("%s\n    %s\n", state, cure.Format(h.Message))
 }

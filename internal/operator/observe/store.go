@@ -110,11 +110,15 @@ func (o *Observer) CheckWritable(ctx context.Context, store *v1alpha1.EtcdBackup
 // CheckStoreInputs checks the objects that a Job needs to use a store: its PVC, its Secrets and the ServiceAccount in job, which
 // may be nil. An error means that Kubernetes could not be read.
 func (o *Observer) CheckStoreInputs(ctx context.Context, store *v1alpha1.EtcdBackupStore, job *v1alpha1.PodTemplate) (StoreSecrets, *state.Problem, error) {
-	if problem, err := o.CheckStoreVolume(ctx, store.Namespace, store.Spec); problem != nil || err != nil {
+	pvc := &corev1.PersistentVolumeClaim{}
+	if problem, err := o.readStoreVolume(ctx, store.Namespace, store.Spec, pvc); problem != nil || err != nil {
 		return StoreSecrets{}, problem, err
 	}
+
 	needs := KeyNeeds{Write: !store.Spec.ReadOnly, Verify: true, Decrypt: !HasOfflineIdentities(store.Spec)}
-	return o.CheckJobPrerequisites(ctx, store, job, needs)
+	secrets, problem, err := o.CheckJobPrerequisites(ctx, store, job, needs)
+	secrets.VolumeUID = pvc.UID
+	return secrets, problem, err
 }
 
 // CheckJobPrerequisites returns a problem if a Job that accesses the store lacks a Secret or may not use its
@@ -124,14 +128,18 @@ func (o *Observer) CheckJobPrerequisites(
 ) (secrets StoreSecrets, problem *state.Problem, err error) {
 	if secrets, problem, err = o.checkStoreSecrets(ctx, store, needs); problem == nil && err == nil && job != nil {
 		needsIdentity := !secrets.HasCredentials && resource.StorePVCName(store.Spec) == ""
-		problem, err = o.checkServiceAccount(ctx, store.Namespace, job.ServiceAccountName, needsIdentity)
+		account := &corev1.ServiceAccount{}
+		problem, err = o.readServiceAccount(ctx, store.Namespace, job.ServiceAccountName, needsIdentity, account)
+		if needsIdentity { // The clouds bind their identities by annotations.
+			secrets.Identity = resource.Scope(account.UID, account.Annotations)
+		}
 	}
 	return secrets, problem, err
 }
 
-// checkServiceAccount returns why a Job may not use its ServiceAccount, or nil. name is empty for the default one, which is
-// checked only if the Job authenticates with its cloud identity.
-func (o *Observer) checkServiceAccount(ctx context.Context, namespace, name string, needsIdentity bool) (*state.Problem, error) {
+// readServiceAccount fills account, and returns why a Job may not use it, or nil. name is empty for the default one, which is
+// read only if the Job authenticates with its cloud identity.
+func (o *Observer) readServiceAccount(ctx context.Context, namespace, name string, needsIdentity bool, account *corev1.ServiceAccount) (*state.Problem, error) {
 	isDefault, detail := name == "", ""
 	if isDefault {
 		if !needsIdentity {
@@ -139,7 +147,6 @@ func (o *Observer) checkServiceAccount(ctx context.Context, namespace, name stri
 		}
 		name, detail = defaultServiceAccount, ", and the store has no credentials in a Secret"
 	}
-	account := &corev1.ServiceAccount{}
 	switch found, err := GetIfExists(ctx, o.Live, "ServiceAccount", namespace, name, account); {
 	case err != nil:
 		return nil, err
@@ -155,11 +162,17 @@ func (o *Observer) checkServiceAccount(ctx context.Context, namespace, name stri
 
 // CheckStoreVolume returns a problem if no new pod can mount the PVC of a volume store, or if it is the volume of a member.
 func (o *Observer) CheckStoreVolume(ctx context.Context, namespace string, store v1alpha1.EtcdBackupStoreSpec) (*state.Problem, error) {
+	return o.readStoreVolume(ctx, namespace, store, &corev1.PersistentVolumeClaim{})
+}
+
+// readStoreVolume is CheckStoreVolume, and fills pvc.
+func (o *Observer) readStoreVolume(
+	ctx context.Context, namespace string, store v1alpha1.EtcdBackupStoreSpec, pvc *corev1.PersistentVolumeClaim,
+) (*state.Problem, error) {
 	name := resource.StorePVCName(store)
 	if name == "" {
 		return nil, nil
 	}
-	pvc := &corev1.PersistentVolumeClaim{}
 	switch found, err := GetIfExists(ctx, o.Live, "PVC", namespace, name, pvc); { // The cache has only PVCs with the operator's labels.
 	case err != nil:
 		return nil, err

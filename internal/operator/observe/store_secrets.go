@@ -27,10 +27,16 @@ type StoreSecrets struct {
 	// Version changes whenever the data of a Secret does. Destination changes only if new backups go to another server, or
 	// get other keys, and not when credentials are renewed.
 	Version, Destination string
+	// Source changes only if backups are read from another server, or with other keys.
+	Source string
 	// PublicKey is the public half of the signing key as PEM, or empty.
 	PublicKey string
 	// HasCredentials is true if a Job needs neither a cloud identity nor a volume.
 	HasCredentials bool
+	// Identity changes with the ServiceAccount whose cloud identity a Job uses. It is empty if the Job uses none.
+	Identity string
+	// VolumeUID is that of the PVC of a volume store. Only CheckStoreInputs sets it.
+	VolumeUID types.UID
 }
 
 // KeyNeeds says what a Job does with the keys of a store. The zero value needs only credentials. With MayDecrypt,
@@ -138,7 +144,8 @@ func describeMissingStoreSecret(name, storeName string, store v1alpha1.EtcdBacku
 
 func summarizeSecrets(store v1alpha1.EtcdBackupStoreSpec, secrets map[string]corev1.Secret) (s StoreSecrets) {
 	credentials := secrets[store.SecretName].Data
-	signing := secrets[ptr.Deref(store.Signing, v1alpha1.BackupSigning{}).SecretName].Data[backupformat.KeyPrivateKey]
+	signingKeys := secrets[ptr.Deref(store.Signing, v1alpha1.BackupSigning{}).SecretName].Data
+	signing := signingKeys[backupformat.KeyPrivateKey]
 	if key, err := backupformat.ParsePrivateKey(signing[:min(len(signing), maxValidatedKeyBytes)]); err == nil {
 		s.PublicKey = string(backupformat.EncodePublicKey(key))
 	}
@@ -146,8 +153,10 @@ func summarizeSecrets(store v1alpha1.EtcdBackupStoreSpec, secrets map[string]cor
 	for name, secret := range secrets {
 		salted[name] = []any{secret.UID, secret.Data}
 	}
-	recipients := secrets[ptr.Deref(store.Encryption, v1alpha1.BackupEncryption{}).SecretName].Data[backupformat.KeyRecipients]
+	encryption := secrets[ptr.Deref(store.Encryption, v1alpha1.BackupEncryption{}).SecretName].Data
+	recipients := encryption[backupformat.KeyRecipients]
 	s.Version, s.Destination = resource.Scope(salted), resource.Scope(credentials["endpoint"], credentials["account-name"], recipients, s.PublicKey)
+	s.Source = resource.Scope(s.Destination, encryption[backupformat.KeyIdentities], signingKeys[backupformat.KeyPublicKeys])
 	s.HasCredentials = store.SecretName != "" && !hasOnlyLocation(credentials)
 	return s
 }

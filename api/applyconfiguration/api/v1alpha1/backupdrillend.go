@@ -21,6 +21,8 @@ type BackupDrillEndApplyConfiguration struct {
 	// Result of the drill. Equal: the restored cluster has the same hash of all keys and their
 	// history as the source cluster had. Different: the hashes differ. NotComparable: there is
 	// nothing to compare with. Failed or TimedOut: the temporary cluster never served.
+	// Outdated replaces Equal and NotComparable after a change of the store, its keys, the
+	// cluster's `spec.bootstrap` or its timeline.
 	Result *apiv1alpha1.DrillResult `json:"result,omitempty"`
 	// Number of segments of the archive that the drill has verified and merged.
 	VerifiedSegments *int64 `json:"verifiedSegments,omitempty"`

@@ -30,7 +30,8 @@ type EtcdBackupScheduleStatusApplyConfiguration struct {
 	// attempts left behind.
 	LastStoreCheckTime *metav1.Time `json:"lastStoreCheckTime,omitempty"`
 	// What `spec.bootstrap` of the cluster would restore from this store, as of the last check.
-	// Not set if the bootstrap does not continue from this store.
+	// Not set if the bootstrap does not continue from this store, nor between a change of the
+	// bootstrap, the store or its keys and the next check.
 	Recovery *RecoveryCheckApplyConfiguration `json:"recovery,omitempty"`
 	// Number of the cluster's backups in the store whose private key is not in the store's Secret, as of the last check.
 	UnreadableBackups *int32 `json:"unreadableBackups,omitempty"`
@@ -45,7 +46,8 @@ type EtcdBackupScheduleStatusApplyConfiguration struct {
 	Drill *BackupDrillRunApplyConfiguration `json:"drill,omitempty"`
 	// The most recently finished drill, and its result.
 	LastDrill *BackupDrillEndApplyConfiguration `json:"lastDrill,omitempty"`
-	// When a drill last ended with the result Equal.
+	// When a drill last ended with the result Equal. Not set if the store, its keys, the cluster's
+	// `spec.bootstrap` or its timeline has changed since.
 	LastSuccessfulDrillTime *metav1.Time `json:"lastSuccessfulDrillTime,omitempty"`
 	// The progress or the result of the last drill that was requested with the annotation etcd.quorate.dev/request.
 	Request *RequestStatusApplyConfiguration `json:"request,omitempty"`

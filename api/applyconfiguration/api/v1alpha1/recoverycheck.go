@@ -7,7 +7,7 @@ package v1alpha1
 //
 // RecoveryCheck is the result of selecting a backup as a disaster recovery would.
 type RecoveryCheckApplyConfiguration struct {
-	// Hash of the bootstrap, the store and the timeline for which the result holds.
+	// Hash of the bootstrap and the timeline for which the result holds.
 	Scope *string `json:"scope,omitempty"`
 	// Name in the store of the backup that a recovery would take, as NAME.UID.
 	Backup *string `json:"backup,omitempty"`

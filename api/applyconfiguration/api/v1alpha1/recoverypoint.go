@@ -25,7 +25,11 @@ type RecoveryPointApplyConfiguration struct {
 	Archive *apiv1alpha1.ArchiveCoverage `json:"archive,omitempty"`
 	// How often new writes are archived. Set only while `archive` is Current.
 	ArchiveInterval *apiv1alpha1.Duration `json:"archiveInterval,omitempty"`
-	// When a drill last restored the data that was backed up.
+	// Set if `backup` and `archive` do not tell what a disaster would leave. Pending: the store, its
+	// keys or `spec.bootstrap` is not checked as it is now. Failed: a recovery would not reach the
+	// newest state.
+	Check *apiv1alpha1.RecoveryPointCheck `json:"check,omitempty"`
+	// When a drill last restored the data that was backed up, with the present store, keys and `spec.bootstrap`.
 	LastSuccessfulDrillTime *v1.Time `json:"lastSuccessfulDrillTime,omitempty"`
 }
 
@@ -72,6 +76,14 @@ func (b *RecoveryPointApplyConfiguration) WithArchive(value apiv1alpha1.ArchiveC
 // If called multiple times, the ArchiveInterval field is set to the value of the last call.
 func (b *RecoveryPointApplyConfiguration) WithArchiveInterval(value apiv1alpha1.Duration) *RecoveryPointApplyConfiguration {
 	b.ArchiveInterval = &value
+	return b
+}
+
+// WithCheck sets the Check field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Check field is set to the value of the last call.
+func (b *RecoveryPointApplyConfiguration) WithCheck(value apiv1alpha1.RecoveryPointCheck) *RecoveryPointApplyConfiguration {
+	b.Check = &value
 	return b
 }
 

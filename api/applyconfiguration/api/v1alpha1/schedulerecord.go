@@ -14,6 +14,8 @@ type ScheduleRecordApplyConfiguration struct {
 	// Hash of the inputs of the last check, such as the store and the timeline. If one of them changes,
 	// the store is checked again at once.
 	LastStoreCheckScope *string `json:"lastStoreCheckScope,omitempty"`
+	// The store and the keys for which the result of that check holds.
+	LastStoreCheckInputs *InputHashesApplyConfiguration `json:"lastStoreCheckInputs,omitempty"`
 	// UID of the Job of that check.
 	LastStoreCheckJobUID *string `json:"lastStoreCheckJobUID,omitempty"`
 	// Whether that check has failed. It is then repeated sooner.
@@ -31,7 +33,9 @@ type ScheduleRecordApplyConfiguration struct {
 	Archive *ArchiveStatusApplyConfiguration `json:"archive,omitempty"`
 	// Whether the schedule archives without `spec.archive`. It stays empty in a schedule that is older than that default.
 	DefaultArchive *apiv1alpha1.DefaultArchive `json:"defaultArchive,omitempty"`
-	// Hash of the cluster's `spec.bootstrap`, if the last drill has used that. After a change, a failed drill runs again at once.
+	// The store, the keys and the timeline for which the result of the last drill holds. After a change, the drill is repeated.
+	LastDrillInputs *InputHashesApplyConfiguration `json:"lastDrillInputs,omitempty"`
+	// Hash of the cluster's `spec.bootstrap`, if the last drill has used that. After a change, the drill is repeated.
 	LastDrillBootstrap *string `json:"lastDrillBootstrap,omitempty"`
 }
 
@@ -46,6 +50,14 @@ func ScheduleRecord() *ScheduleRecordApplyConfiguration {
 // If called multiple times, the LastStoreCheckScope field is set to the value of the last call.
 func (b *ScheduleRecordApplyConfiguration) WithLastStoreCheckScope(value string) *ScheduleRecordApplyConfiguration {
 	b.LastStoreCheckScope = &value
+	return b
+}
+
+// WithLastStoreCheckInputs sets the LastStoreCheckInputs field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LastStoreCheckInputs field is set to the value of the last call.
+func (b *ScheduleRecordApplyConfiguration) WithLastStoreCheckInputs(value *InputHashesApplyConfiguration) *ScheduleRecordApplyConfiguration {
+	b.LastStoreCheckInputs = value
 	return b
 }
 
@@ -110,6 +122,14 @@ func (b *ScheduleRecordApplyConfiguration) WithArchive(value *ArchiveStatusApply
 // If called multiple times, the DefaultArchive field is set to the value of the last call.
 func (b *ScheduleRecordApplyConfiguration) WithDefaultArchive(value apiv1alpha1.DefaultArchive) *ScheduleRecordApplyConfiguration {
 	b.DefaultArchive = &value
+	return b
+}
+
+// WithLastDrillInputs sets the LastDrillInputs field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LastDrillInputs field is set to the value of the last call.
+func (b *ScheduleRecordApplyConfiguration) WithLastDrillInputs(value *InputHashesApplyConfiguration) *ScheduleRecordApplyConfiguration {
+	b.LastDrillInputs = value
 	return b
 }
 

@@ -59,6 +59,7 @@ func (p *Part) createCluster(ctx context.Context, a *act.Actor) error {
 	}
 
 	cluster := resource.DrillCluster(sc.Schedule, source, d.Name, d.Backup, a.Self)
+	resource.SetInputs(&cluster.ObjectMeta, p.Observation.Inputs.InputHashes)
 	if d.Request != "" {
 		cluster.Annotations[resource.AnnotationDrillRequest] = d.Request
 	}

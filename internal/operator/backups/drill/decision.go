@@ -32,10 +32,11 @@ const (
 	NotComparable Result = "NotComparable"
 	Failed        Result = "Failed"
 	TimedOut      Result = "TimedOut"
+	Outdated      Result = "Outdated"
 )
 
 // IsFailure reports whether the drill has shown a problem.
-func (r Result) IsFailure() bool { return r != Equal && r != NotComparable }
+func (r Result) IsFailure() bool { return r != Equal && r != NotComparable && r != Outdated }
 
 // Outcome describes a finished drill.
 type Outcome struct {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/backups/timetable"
 )
@@ -32,11 +33,12 @@ type Observation struct {
 	ActiveRun *Run
 	// LastFinished is the name of the drill that the status last recorded as finished.
 	LastFinished string
-	// LastFailed is true if that drill has failed, timed out or found other data.
-	LastFailed bool
-	// Bootstrap identifies the settings that a new drill would take from the cluster's spec.bootstrap, and LastBootstrap those of the
-	// last drill. Each is empty if there are none.
-	Bootstrap, LastBootstrap string
+	// LastOutdated is true if the inputs have changed since that drill began.
+	LastOutdated bool
+	// Inputs are those of a drill that would begin now.
+	Inputs Inputs
+	// AwaitsStore is true while a backup is due or runs, or the store has not passed its check.
+	AwaitsStore bool
 	// Request is the value of the annotation for requests, unless the status has its result.
 	Request string
 	// OtherClusters names the EtcdClusters that may have the name of a drill, but do not belong to this schedule.
@@ -54,13 +56,20 @@ type Cluster struct {
 	NotReady bool
 }
 
+// Inputs identifies what a drill tests.
+type Inputs struct {
+	v1alpha1.InputHashes
+	// Bootstrap is a hash of the settings that it takes from the cluster's spec.bootstrap. It is empty if there are none.
+	Bootstrap string
+}
+
 // Run identifies a drill that has started.
 type Run struct {
 	// Name is the temporary cluster, and Backup is the EtcdBackup that it restores.
 	Name, Backup string
 	Started      time.Time
-	// Bootstrap is Observation.Bootstrap when the drill started.
-	Bootstrap string
+	// Inputs is Observation.Inputs when the drill started.
+	Inputs Inputs
 	// Request is the request that was pending when the drill started, or empty. A drill that ran before proves no repair.
 	Request string
 }
@@ -88,12 +97,11 @@ type TempCluster struct {
 func (o Observation) AfterAction(d Decision, now time.Time) Observation {
 	switch d.Action {
 	case Begin:
-		run := Run{Name: d.Name, Backup: d.Backup, Started: now.Truncate(time.Second), Bootstrap: o.Bootstrap, Request: d.Request}
+		run := Run{Name: d.Name, Backup: d.Backup, Started: now.Truncate(time.Second), Inputs: o.Inputs, Request: d.Request}
 		o.TempCluster, o.ActiveRun = &TempCluster{Run: run}, &run
 		o.StartedSlots = append(slices.Clone(o.StartedSlots), d.Slot)
 	case Record:
-		o.ActiveRun, o.LastFinished = nil, d.Name
-		o.LastFailed, o.LastBootstrap = d.Outcome.Result.IsFailure(), d.Outcome.Bootstrap
+		o.ActiveRun, o.LastFinished, o.LastOutdated = nil, d.Name, false // The next reconcile compares the inputs.
 		if o.Request == d.Outcome.Request {
 			o.Request = ""
 		}

@@ -65,7 +65,7 @@ func Observe(ctx context.Context, o *observe.Observer, sc *scope.Scope) (*Part, 
 			obs.Backups = append(obs.Backups, timetable.Backup{Name: b.Name, Created: b.Created, Verified: b.IsVerified()})
 		}
 	}
-	obs.Bootstrap, obs.LastBootstrap = resource.DrillBootstrapHash(s, sc.Cluster), s.Status.Record.LastDrillBootstrap
+	obs.Inputs = Inputs{InputHashes: sc.ResultInputs.InputHashes, Bootstrap: sc.ResultInputs.DrillBootstrap}
 	return p, p.observeRuns(ctx, o)
 }
 
@@ -89,11 +89,12 @@ func (p *Part) observeRuns(ctx context.Context, o *observe.Observer) error {
 	s, obs := p.Scope.Schedule, &p.Observation
 	var names []string
 	if running := s.Status.Drill; running != nil {
-		obs.ActiveRun = &Run{Name: running.Name, Backup: running.Backup, Started: running.StartTime.Time, Bootstrap: obs.Bootstrap, Request: running.Request}
+		obs.ActiveRun = &Run{Name: running.Name, Backup: running.Backup, Started: running.StartTime.Time, Inputs: obs.Inputs, Request: running.Request}
 		names = append(names, running.Name)
 	}
 	if last := s.Status.LastDrill; last != nil {
-		obs.LastFinished, obs.LastFailed = last.Name, Result(last.Result).IsFailure()
+		obs.LastFinished = last.Name
+		obs.LastOutdated = last.Result == v1alpha1.DrillOutdated || p.Scope.ResultInputs.ContradictsDrill(s.Status.Record)
 		names = append(names, last.Name)
 	}
 

@@ -34,7 +34,8 @@ func observeDrillCluster(ctx context.Context, o *observe.Observer, c *v1alpha1.E
 	progress := &TempCluster{
 		Run: Run{
 			Name: c.Name, Backup: c.Annotations[resource.AnnotationDrillBackup], Started: c.CreationTimestamp.Time,
-			Bootstrap: c.Annotations[resource.AnnotationDrillBootstrap], Request: readRequest(c, resource.AnnotationDrillRequest),
+			Inputs:  Inputs{InputHashes: resource.InputsOf(c), Bootstrap: c.Annotations[resource.AnnotationDrillBootstrap]},
+			Request: readRequest(c, resource.AnnotationDrillRequest),
 		},
 		Deleting: c.DeletionTimestamp != nil,
 	}

@@ -29,14 +29,14 @@ func (o Observation) refuseRequest() (none message.Message) {
 	}
 }
 
-// findExtraCause returns why a drill begins now although none is scheduled, or "".
+// findExtraCause returns why a drill begins now although none is scheduled, or "". A repeated drill waits for the backup that
+// follows a change of the store, because an earlier one may lack the new keys, or be on another server.
 func (o Observation) findExtraCause() string {
-	mayBeCorrected := o.LastFailed && o.Bootstrap != o.LastBootstrap
 	switch {
 	case o.Request != "":
 		return "A drill was requested."
-	case mayBeCorrected && !o.Drill.Suspended:
-		return "The last drill has failed, and spec.bootstrap of the cluster has changed since."
+	case o.LastOutdated && !o.AwaitsStore && !o.Drill.Suspended:
+		return "The store, its keys, spec.bootstrap or the timeline has changed since the last drill."
 	default:
 		return ""
 	}

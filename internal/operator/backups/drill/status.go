@@ -32,7 +32,7 @@ func (p *Part) WriteStatus(out *scope.Status) {
 	}
 
 	if outcome := p.Ended; outcome != nil {
-		out.Record.LastDrillBootstrap = outcome.Bootstrap
+		out.Record.LastDrillInputs, out.Record.LastDrillBootstrap = outcome.Inputs.InputHashes, outcome.Inputs.Bootstrap
 		out.LastDrill = &v1alpha1.BackupDrillEnd{
 			BackupDrillRun: *newDrillRun(outcome.Run), CompletionTime: out.Now, VerifiedSegments: outcome.VerifiedSegments,
 			Result: v1alpha1.DrillResult(outcome.Result), Message: bounds.Truncate(outcome.Message.Explanation(), maxDrillMessageLength),
@@ -105,6 +105,8 @@ func describeResult(r Result, m message.Message) scope.Condition {
 		c.Status, c.Reason = metav1.ConditionTrue, reason.DrillEqual
 	case NotComparable:
 		c.Status, c.Reason = metav1.ConditionUnknown, reason.DrillNotComparable
+	case Outdated:
+		c.Status, c.Reason = metav1.ConditionUnknown, reason.DrillOutdated
 	case Different:
 		c.Reason = reason.DrillDifferent
 	case TimedOut:

@@ -26,7 +26,8 @@ import (
 //	backup NAME CREATED [unproven]    other NAME          ended NAME
 //	begun NAME BACKUP STARTED         the drill recorded in the status
 //	cluster NAME BACKUP STARTED [leaving] [serving=..]
-//	bootstrap HASH                    failed-with HASH    the bootstrap of the last drill, which has failed
+//	outdated                          the inputs have changed since the last drill
+//	awaits-store                      a backup runs, or the store is not checked
 //	request VALUE                     the pending request
 //	failed WORDS                      waiting WORDS       damaged WORDS       stalled WORDS
 //	promised REVISION COMPACT HASH    member NAME REVISION COMPACT HASH
@@ -90,10 +91,10 @@ func (s *story) applyInput(words []string) {
 		s.OtherClusters = append(s.OtherClusters, value)
 	case "ended":
 		s.LastFinished = value
-	case "failed-with":
-		s.LastFailed, s.LastBootstrap = true, value
-	case "bootstrap":
-		s.Bootstrap = value
+	case "outdated":
+		s.LastOutdated = true
+	case "awaits-store":
+		s.AwaitsStore = true
 	case "request":
 		s.Request = value
 	case "begun":

@@ -51,7 +51,7 @@ func (h Health) withFormerLineages(sources []Source) Health {
 
 // withProblem adds a problem to the health. An earlier problem keeps its state, so that neither hides the other.
 func (h Health) withProblem(state State, m message.Message) Health {
-	if h.State == Recent || h.State == Unknown {
+	if h.hasGoodBackup() || h.State == Unknown {
 		h.State, h.Message = state, m.Join(h.Message.AsNote())
 	} else {
 		h.Message = h.Message.Join(m.AsNote())

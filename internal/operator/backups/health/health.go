@@ -67,6 +67,8 @@ type Health struct {
 	LastVerifiedName string
 	// OverdueAt is when the state becomes Overdue unless it changes earlier. Zero means never.
 	OverdueAt time.Time
+	// Check is empty unless a recovery is not known to reach the last verified backup. Unlike State, no other problem hides it.
+	Check v1alpha1.RecoveryPointCheck
 	// RecoveryPoint is set only for an EtcdCluster.
 	RecoveryPoint *v1alpha1.RecoveryPoint
 }
@@ -105,6 +107,8 @@ type Source struct {
 	// CheckFailure explains why the store check that started at CheckedAt failed. It is empty if it did not fail.
 	CheckFailure message.Message
 	CheckedAt    time.Time
+	// StoreChanged is true if the store or its keys have changed since that check.
+	StoreChanged bool
 	// UnreadableCount is the number of backups for which that check found no identity.
 	UnreadableCount int
 	// EncryptionSecret names the Secret with the store's identities, or is empty.
@@ -190,6 +194,9 @@ func Of(backups []summary.Backup, sources []Source, cluster summary.Cluster, now
 			h.State = DrillFailed
 			h.Message = sources[i].describeDrillFailure(verified).Join(h.Message.AsNote())
 		}
+	}
+	if hasVerified {
+		h = h.withChangedStores(sources, verified, scheduleOf[verified.Name])
 	}
 	return h.withWarnings(sources).withFormerLineages(sources)
 }

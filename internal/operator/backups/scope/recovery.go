@@ -6,17 +6,9 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/observe"
-	"github.com/quorate/quorate/internal/operator/resource"
 )
-
-// RecoveryScope identifies the settings for which the check of a recovery holds. A later backup or a changed Secret starts another
-// check, but keeps the scope, so that BackupHealthy does not become unknown after every backup.
-func RecoveryScope(c *v1alpha1.EtcdCluster, store *v1alpha1.EtcdBackupStore, hasBackup bool) string {
-	return resource.Scope(backuppod.SelectForBootstrap(c), store.Spec, c.Status.ClusterID, CurrentTimeline(c) != nil, hasBackup)
-}
 
 // FindNewestInStore returns the UID of the EtcdBackup of the cluster's timeline that was completed last in a store, or "".
 func FindNewestInStore(backups []v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster, store *v1alpha1.EtcdBackupStore) string {

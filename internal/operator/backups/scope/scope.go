@@ -19,7 +19,10 @@ import (
 
 // Scope is an EtcdBackupSchedule with the objects that it refers to. No part changes it.
 type Scope struct {
-	Schedule *v1alpha1.EtcdBackupSchedule
+	// Schedule has only the results that hold for ResultInputs. StoredStatus is its status in Kubernetes.
+	Schedule     *v1alpha1.EtcdBackupSchedule
+	StoredStatus v1alpha1.EtcdBackupScheduleStatus
+	ResultInputs ResultInputs
 	Source
 	// Store is the store that the schedule writes to. It is nil if it does not exist.
 	Store *v1alpha1.EtcdBackupStore
@@ -46,9 +49,9 @@ type Scope struct {
 // CanBackUp reports whether the cluster is formed, and a Job could use the store.
 func (sc *Scope) CanBackUp() bool { return sc.Inputs.Store != "" }
 
-// Observe reads the scope of a schedule. An error means that Kubernetes could not be read.
+// Observe reads the scope of a schedule, and drops the outdated results from its status. An error means that Kubernetes could not be read.
 func Observe(ctx context.Context, o *observe.Observer, s *v1alpha1.EtcdBackupSchedule) (sc *Scope, err error) {
-	sc = &Scope{Schedule: s, Backups: map[string]*v1alpha1.EtcdBackup{}}
+	sc = &Scope{Schedule: s, StoredStatus: s.Status, Backups: map[string]*v1alpha1.EtcdBackup{}}
 	if sc.Source, err = ObserveSource(ctx, o, s.Namespace, s.Spec.SourceName(), s.Spec.StoreName, s.Spec.External); err != nil {
 		return nil, err
 	}
@@ -69,10 +72,15 @@ func Observe(ctx context.Context, o *observe.Observer, s *v1alpha1.EtcdBackupSch
 			return nil, err
 		}
 	}
-	if sc.Summary.StoreProblem = SummarizeProblem(storeProblem); storeProblem != nil {
-		return sc, nil
+	sc.ResultInputs = HashResultInputs(s, sc.Cluster, sc.Store, sc.SourceBackups)
+	if sc.Summary.StoreProblem = SummarizeProblem(storeProblem); storeProblem == nil {
+		if err := sc.observeInputs(ctx, o); err != nil {
+			return nil, err
+		}
 	}
-	return sc, sc.observeInputs(ctx, o)
+
+	s.Status = sc.ResultInputs.DropOutdated(s.Status, o.Now())
+	return sc, nil
 }
 
 func (sc *Scope) summarizeSchedule() {
@@ -98,6 +106,7 @@ func (sc *Scope) summarizeSchedule() {
 func (sc *Scope) observeInputs(ctx context.Context, o *observe.Observer) error {
 	job := resource.JobDefaults(sc.Cluster, slices.Collect(maps.Values(sc.Backups))...)
 	secrets, problem, err := o.CheckStoreInputs(ctx, sc.Store, &job)
+	sc.ResultInputs.Secrets = resource.Scope(secrets.Source, secrets.VolumeUID) // The loss of a Secret is a change too.
 	sc.Summary.TemplateProblem = SummarizeProblem(cmp.Or(sc.SecretProblem, problem))
 	if err != nil || sc.Summary.TemplateProblem != nil || !sc.State.Formed {
 		return err

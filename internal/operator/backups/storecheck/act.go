@@ -67,11 +67,14 @@ func (p *Part) startJob(ctx context.Context, a *act.Actor) error {
 	sc := p.Scope
 	request := resource.StoreCheckRequest{
 		NamePrefix: timetable.NamePrefix(sc.Schedule.Name), ExpectedBackups: expectedBackupNames(sc),
-		Cluster: sc.Cluster, Scope: p.Inputs, RecoveryScope: p.recoveryInputs, ExpireArchive: p.expireArchive, KeepArchiveFor: p.keepArchiveFor,
+		Cluster: sc.Cluster, Scope: p.Inputs, RecoveryScope: sc.ResultInputs.Recovery,
+		ExpireArchive: p.expireArchive, KeepArchiveFor: p.keepArchiveFor,
 	}
 	in := a.JobInputs(sc.Cluster, slices.Collect(maps.Values(sc.Backups))...)
 	in.Store = sc.Store.Spec
-	if err := a.CreateJob(ctx, resource.StoreCheckJob(sc.Schedule, request, in)); err != nil {
+	job := resource.StoreCheckJob(sc.Schedule, request, in)
+	resource.SetInputs(&job.ObjectMeta, sc.ResultInputs.OfStore())
+	if err := a.CreateJob(ctx, job); err != nil {
 		return &scope.CreateError{Object: "the Job that checks the store", Err: err}
 	}
 	return nil

@@ -66,10 +66,11 @@ func Next(o Observation, now time.Time) Decision {
 	return Decision{Action: Record, Reason: why, Message: m}
 }
 
-// mayCheck is also true for a hibernated cluster that would recover from the store, because a disaster would need the store and its keys.
+// mayCheck is also true for a hibernated cluster whose health depends on a check, because a disaster would need the store and its keys.
 func (o Observation) mayCheck() bool {
-	isHibernatedWithRecovery := o.Pause() == summary.Hibernated && o.ChecksRecovery && o.TemplateProblem == nil
-	return o.Pause() == summary.NotPaused || isHibernatedWithRecovery
+	isHibernatedWithStore := o.Pause() == summary.Hibernated && o.StoreProblem == nil && o.TemplateProblem == nil
+	isAwaited := o.ChecksRecovery || o.StoreChanged || o.LastFailed
+	return o.Pause() == summary.NotPaused || isHibernatedWithStore && isAwaited
 }
 
 func (o Observation) startIfDue(now time.Time) Decision {
@@ -87,9 +88,9 @@ func (o Observation) startIfDue(now time.Time) Decision {
 }
 
 // isStoreBusy reports whether a check should wait for backups that are being written or deleted, which would change its result.
-// BackupHealthy depends on the check of a recovery, so that waits only for a short time, and only for the schedule's own backup.
+// BackupHealthy depends on the check of a recovery or of a changed store, so that waits only briefly, and only for the schedule's own backup.
 func (o Observation) isStoreBusy(now time.Time) bool {
-	if o.ChecksRecovery {
+	if o.ChecksRecovery || o.StoreChanged {
 		return slices.ContainsFunc(o.Backups, func(b summary.Backup) bool { return b.IsSaving() && now.Sub(b.Created) < maxRecoveryCheckDelay })
 	}
 	return o.IsBusy || len(o.RunningBackups()) > 0 ||

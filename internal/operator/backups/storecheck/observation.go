@@ -29,6 +29,8 @@ type Observation struct {
 	LastRecordedStart time.Time
 	// LastFailed is true if that check failed. ScopeChanged is true if its inputs have changed, such as the store or the timeline.
 	LastFailed, ScopeChanged bool
+	// StoreChanged is true if the result of that check was dropped, because the store or its keys have changed.
+	StoreChanged bool
 
 	// Job is nil unless a Job exists whose result is not in the status yet.
 	Job *Job
@@ -40,7 +42,8 @@ type Observation struct {
 type Job struct {
 	StartedAt time.Time
 	Finished  bool
-	// Outdated is true if the pod of the Job does not run, and the inputs have changed since.
+	// Outdated is true if the pod of the Job does not run, and the inputs have changed since. It is also true if the Job
+	// has another store, other keys or another bootstrap.
 	Outdated bool
 	// Failure explains why the check has no result.
 	Failure message.Message
@@ -63,7 +66,7 @@ type Job struct {
 func (o Observation) AfterAction(d Decision) Observation {
 	if d.Action == Record {
 		o.LastRecordedStart, o.Job = o.Job.StartedAt, nil
-		o.ScopeChanged, o.LastFailed = false, false // The next reconcile observes both again.
+		o.ScopeChanged, o.LastFailed, o.StoreChanged = false, false, false // The next reconcile observes them again.
 	}
 	return o
 }

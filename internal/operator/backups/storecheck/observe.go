@@ -31,9 +31,8 @@ type Part struct {
 	Scope       *scope.Scope
 	Observation Observation
 	Decision    Decision
-	// Inputs and recoveryInputs identify the inputs of a check that would start now; see resource.StoreCheckRequest.
-	Inputs         string
-	recoveryInputs string
+	// Inputs is a hash of everything whose change starts a check. Only a change of scope.ResultInputs also drops the last result.
+	Inputs string
 	// Findings is nil unless a Job has finished whose result is not in the status yet.
 	Findings *Findings
 	// WasRecorded is true if this reconcile writes the Findings to the status.
@@ -64,7 +63,8 @@ func Observe(ctx context.Context, o *observe.Observer, sc *scope.Scope, keepArch
 	}
 	isNameTaken := jobStatus.State != "" && job == nil
 	p.job, p.Observation = job, Observation{
-		Schedule: sc.Summary, HasArchive: keepArchiveFor > 0, ChecksRecovery: p.recoveryInputs != "", IsBusy: isNameTaken || len(sc.BusyBackups) > 0,
+		Schedule: sc.Summary, HasArchive: keepArchiveFor > 0, IsBusy: isNameTaken || len(sc.BusyBackups) > 0,
+		ChecksRecovery: sc.CanBackUp() && sc.ResultInputs.Recovery != "", StoreChanged: scope.HasStoreChanged(s),
 		LastRecordedStart: ptr.Deref(s.Status.LastStoreCheckTime, metav1.Time{}).Time,
 		LastFailed:        s.Status.Record.LastStoreCheckFailed, ScopeChanged: s.Status.Record.LastStoreCheckScope != p.Inputs,
 	}
@@ -77,16 +77,17 @@ func Observe(ctx context.Context, o *observe.Observer, sc *scope.Scope, keepArch
 }
 
 func (p *Part) hashInputs() {
-	sc, newest := p.Scope, ""
+	sc, newest, recovery := p.Scope, "", ""
 	if !sc.CanBackUp() {
 		return
 	}
-	if resource.ChecksRecovery(sc.Schedule, sc.Cluster) {
-		newest = scope.FindNewestInStore(sc.SourceBackups, sc.Cluster, sc.Store)
-		p.recoveryInputs = scope.RecoveryScope(sc.Cluster, sc.Store, newest != "")
+	// The hash is stored. If its form changes, an upgrade of the operator starts a Job for every schedule at once.
+	if c := sc.Cluster; resource.ChecksRecovery(sc.Schedule, c) {
+		newest = scope.FindNewestInStore(sc.SourceBackups, c, sc.Store)
+		recovery = resource.Scope(backuppod.SelectForBootstrap(c), sc.Store.Spec, c.Status.ClusterID, scope.CurrentTimeline(c) != nil, newest != "")
 	}
 	pod := backuppod.Settings{Defaults: sc.JobDefaults, Job: sc.Schedule.Spec.Template.Job}.Pod(sc.Store.Spec)
-	p.Inputs = resource.Scope(sc.Store.Spec, sc.Inputs.Secrets, sc.ClusterID(), pod, p.recoveryInputs, newest,
+	p.Inputs = resource.Scope(sc.Store.Spec, sc.Inputs.Secrets, sc.ClusterID(), pod, recovery, newest,
 		sc.Schedule.Status.Record.Retention.LateReprieves,              // Such a backup may be gone.
 		sc.Schedule.Annotations[v1alpha1.AnnotationDeleteExpiredUntil], // The order covers segments too.
 	)
@@ -98,7 +99,13 @@ func (p *Part) observeJob(observed backupplan.Job) {
 	found.StartedAt, found.Finished = p.job.CreationTimestamp.Time, observed.State != state.JobRunning
 	p.Observation.Job = &found.Job
 
+	present := p.Scope.ResultInputs
+	hasOtherRecovery := present.Recovery != "" && present.Recovery != p.job.Annotations[resource.AnnotationRecoveryScope]
+
 	switch {
+	case hasOtherRecovery, present.Contradicts(resource.InputsOf(p.job)): // It must not mark a backup as missing or present either.
+		found.Outdated = true
+		return
 	case !found.Finished:
 		inputsChanged := observed.LacksFormerImage || p.Inputs != p.job.Annotations[resource.AnnotationStoreCheckScope]
 		found.Outdated = observed.PodProblem != "" && p.Inputs != "" && inputsChanged

@@ -16,7 +16,7 @@ func (p *Part) WriteStatus(out *scope.Status) {
 		out.LastStoreCheckTime, out.StoredClusters, out.Recovery = scope.TimeOrNil(found.StartedAt), found.StoredClusters, found.Recovery
 		out.UnreadableBackups = int32(min(max(found.UnreadableCount, 0), math.MaxInt32))
 		out.Record.LastStoreCheckJobUID, out.Record.LastStoreCheckFailed = string(p.job.UID), !found.Failure.IsEmpty()
-		out.Record.LastStoreCheckScope = p.job.Annotations[resource.AnnotationStoreCheckScope]
+		out.Record.LastStoreCheckScope, out.Record.LastStoreCheckInputs = p.job.Annotations[resource.AnnotationStoreCheckScope], resource.InputsOf(p.job)
 
 		why, m := found.Summary()
 		out.SetCondition(v1alpha1.ConditionStoreChecked, scope.Condition{Status: status.ConditionStatus(why == reason.StoreChecked), Reason: why, Message: m})
