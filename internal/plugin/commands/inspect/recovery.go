@@ -1,6 +1,7 @@
 package inspect
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -15,7 +16,7 @@ import (
 // RecoverySummary says what a disaster would lose now. Scripts depend on it, as on Summary.
 type RecoverySummary struct {
 	v1alpha1.RecoveryPoint
-	// LossSeconds is the age of the oldest write that a disaster could lose. It is nil if there is no backup.
+	// LossSeconds is the age of the oldest write that a disaster could lose. It is nil if there is no backup, or if Check is set.
 	LossSeconds *int64 `json:"lossSeconds,omitempty"`
 	// ArchiveEndTime and ArchiveEndRevision are set if the archive continues a backup, and a member has told where it ends.
 	ArchiveEndTime     *time.Time `json:"archiveEndTime,omitempty"`
@@ -48,13 +49,25 @@ func summarizeRecovery(c *v1alpha1.EtcdCluster, facts recoveryFacts) *RecoverySu
 	if end := facts.live.ArchiveEnd; r.Archive != v1alpha1.ArchiveNone && !end.Time.IsZero() {
 		r.ArchiveEndTime, r.ArchiveEndRevision = &end.Time, end.Revision
 	}
-	loss, clause := r.estimateLoss(c, facts)
-	r.LossSeconds, r.InDoubt = new(int64(loss.Seconds())), mayPreventRestore(findBackupProblem(c))
-
-	sentences := []string{"A disaster now would lose " + clause + "."}
-	if r.InDoubt {
-		sentences = append(sentences, "It may lose more, because the backups are not healthy.")
+	if hasUnseenSpec := c.Status.ObservedGeneration < c.Generation; hasUnseenSpec {
+		r.Check = cmp.Or(r.Check, v1alpha1.RecoveryCheckPending)
 	}
+	r.InDoubt = r.Check != "" || mayPreventRestore(findBackupProblem(c))
+
+	var sentences []string
+	switch r.Check {
+	case "":
+		loss, clause := r.estimateLoss(c, facts)
+		r.LossSeconds, sentences = new(int64(loss.Seconds())), []string{"A disaster now would lose " + clause + "."}
+		if r.InDoubt {
+			sentences = append(sentences, "It may lose more, because the backups are not healthy.")
+		}
+	case v1alpha1.RecoveryCheckPending:
+		sentences = []string{"It is unknown what a disaster would lose: the recovery is not checked with the present settings yet."}
+	default:
+		sentences = []string{"It is unknown what a disaster would lose: a recovery would not restore the newest data."}
+	}
+
 	sentences = append(sentences, fmt.Sprintf("The newest backup is %s old.", formatAge(facts.now.Sub(r.BackupTime.Time))))
 	if drilled := r.LastSuccessfulDrillTime; drilled != nil {
 		sentences = append(sentences, fmt.Sprintf("The last successful drill was %s ago.", formatAge(facts.now.Sub(drilled.Time))))
@@ -117,8 +130,10 @@ func (r *RecoverySummary) formatCell() string {
 	switch {
 	case r == nil:
 		return "-"
-	case r.LossSeconds == nil:
+	case r.BackupTime == nil:
 		return "none"
+	case r.LossSeconds == nil:
+		return "unknown"
 	case r.InDoubt:
 		return formatAge(time.Duration(*r.LossSeconds)*time.Second) + "?"
 	default:

@@ -67,8 +67,13 @@ func TestStatusShowsRecoveryPoint(t *testing.T) {
 		"unknown end":    {archive: interrupted, problem: reason.ArchiveBroken, cell: "42m", text: "up to 42m"},
 		"no base":        {archive: none, problem: reason.ArchiveBroken, live: endedAgo(time.Second, 100), cell: "42m", text: "since the newest backup"},
 		"deleted keys":   {archive: none, problem: reason.BackupBlocked, cell: "42m?", text: "It may lose more"},
-		"no drill":       {archive: none, change: func(c cluster) { c.Status.RecoveryPoint.LastSuccessfulDrillTime = nil }, cell: "42m", text: "No drill"},
-		"no backup":      {archive: none, change: func(c cluster) { c.Status.RecoveryPoint.BackupTime = nil }, cell: "none", text: "all data"},
+		"fixed moment": {archive: current, problem: reason.BackupFailed, live: endedAgo(time.Second, 100), cell: "unknown", text: "would not restore the newest",
+			change: func(c cluster) { c.Status.RecoveryPoint.Check = v1alpha1.RecoveryCheckFailed }},
+		"other keys": {archive: current, live: endedAgo(time.Second, 100), cell: "unknown", text: "not checked",
+			change: func(c cluster) { c.Status.RecoveryPoint.Check = v1alpha1.RecoveryCheckPending }},
+		"unseen spec": {archive: current, cell: "unknown", text: "not checked", change: func(c cluster) { c.Generation = 2 }},
+		"no drill":    {archive: none, change: func(c cluster) { c.Status.RecoveryPoint.LastSuccessfulDrillTime = nil }, cell: "42m", text: "No drill"},
+		"no backup":   {archive: none, change: func(c cluster) { c.Status.RecoveryPoint.BackupTime = nil }, cell: "none", text: "all data"},
 		"recovering": {archive: none, cell: "none", text: "not formed yet", change: func(c cluster) {
 			c.Spec.Bootstrap, c.Status.ClusterID, c.Status.RecoveryPoint.BackupTime = &v1alpha1.Bootstrap{}, "", nil
 		}},
