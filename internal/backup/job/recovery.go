@@ -37,7 +37,7 @@ func (r Reader) CheckRecovery(ctx context.Context, selection backupformat.Select
 	case s.base.problem != nil:
 		err = offerExclude(s.base.problem, "skips it", s.base.Name.Base())
 	default:
-		err = r.checkSample(ctx, s)
+		err = cmp.Or(r.checkSample(ctx, s), r.checkNoSegmentExcluded(ctx, selection, s.base))
 	}
 	switch reason := ReasonOf(err); {
 	case err == nil:
@@ -53,6 +53,26 @@ func (r Reader) CheckRecovery(ctx context.Context, selection backupformat.Select
 		return newRecovery(err), nil
 	}
 	return backupformat.Recovery{}, err
+}
+
+// checkNoSegmentExcluded returns an error if exclude ends the archive of the running timeline, so that a recovery would lose all
+// later writes although it starts from the newest backup.
+func (r Reader) checkNoSegmentExcluded(ctx context.Context, s backupformat.Selection, base candidate) error {
+	if len(s.Exclude) == 0 || r.running == 0 || base.TimelineID() != r.running {
+		return nil
+	}
+	inv, err := r.ReadInventory(ctx, base.Name.Dir())
+	if err != nil {
+		return err
+	}
+
+	for _, segment := range inv.Segments {
+		if archive.Follows(segment, base.Manifest) && slices.Contains(s.Exclude, segment.Base()) {
+			return backupformat.NotArchived.Errorf("exclude has the segment %s, so all writes after revision %d would be lost. A new backup covers them",
+				segment.Base(), max(segment.After, base.Revision))
+		}
+	}
+	return nil
 }
 
 // checkFile is CheckRecovery for a file, which it only opens.

@@ -69,6 +69,29 @@ func TestCheckRecoveryWithoutFault(t *testing.T) {
 	check("a backup during the check", h.save(2, firstTimeline).Name, &first)
 }
 
+// TestCheckRecoveryFindsExcludedSegment verifies that the newest backup is not enough while exclude cuts off the writes after it.
+func TestCheckRecoveryFindsExcludedSegment(t *testing.T) {
+	a := newArchived(t)
+	first := a.saveBase(10, 2, 10)
+	a.putSegments(10, 15, 20, 25)
+	a.selector.Exclude = []string{a.newSegment(15, 20, 20).Name.Base()}
+	findProblem := func(newest *backupformat.Manifest) string {
+		recovery, err := a.selector.reader(a.st, a.ids).CheckRecovery(t.Context(), a.selector.Selection, newest)
+		must(t, err)
+		return recovery.Problem
+	}
+
+	if got := findProblem(&first); !strings.Contains(got, "after revision 15 would be lost") {
+		t.Errorf("for the running cluster, the problem is %q", got)
+	}
+	if got := findProblem(nil); got != "" {
+		t.Errorf("after a disaster, the problem is %q", got)
+	}
+	if got := findProblem(new(a.saveBase(22, 22, 22))); got != "" {
+		t.Errorf("after a new backup, the problem is %q", got)
+	}
+}
+
 // TestRelatedTimelines verifies which timelines of its own lineage a running cluster is warned about.
 func TestRelatedTimelines(t *testing.T) {
 	h := newHistory(t)
