@@ -3,6 +3,7 @@
 package controllers
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -116,6 +117,38 @@ func TestDryRunOfSelectedState(t *testing.T) {
 	if c.Status.Record.Restore != nil || request.Selection.IsNamed() {
 		t.Errorf("the restore has the record %+v, and verifies %+v", c.Status.Record.Restore, request.Selection)
 	}
+}
+
+// TestRestoreAfterStoreChanged verifies that neither a dry run nor a verification counts for another store, so that no member stops
+// for a backup that is not there.
+func TestRestoreAfterStoreChanged(t *testing.T) {
+	t.Parallel()
+	f := newClusterFixture(t, 3, nil)
+	r := &v1alpha1.EtcdRestore{Namespace: f.cluster.Namespace, Name: "back", Spec: v1alpha1.EtcdRestoreSpec{
+		ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, ReplacesClusterID: clusterID.String(), DryRun: true,
+		Backup: &v1alpha1.BackupSelector{StoreName: f.createStore(mainStore, "volume://backups/first").Name},
+	}}
+	create(t, r)
+	preview := keyIn(f.cluster, builders.PreviewJobName(r.Name))
+	for _, revision := range []int64{70, 60} {
+		f.wantRestoreCondition(r, "VerifyingBackup", "Selecting the backup")
+		f.wantRestoreCondition(r, "VerifyingBackup", "Selecting the backup") // The former Job is deleted first.
+		finishJob(t, preview, true, mergedResult(revision, "earlier"))
+		f.wantRestoreCondition(r, "DryRun", fmt.Sprintf("(revision %d)", revision))
+		f.recreateStore(fmt.Sprint("volume://backups/", revision))
+	}
+
+	r.Spec.DryRun = false
+	update(t, r)
+	for _, name := range []string{builders.VerificationJobName(r.Name), builders.SecondVerificationJobName(r.Name)} {
+		f.settle(t, f.cluster)
+		finishJob(t, keyIn(f.cluster, name), true, mergedResult(90, restoredSHA256))
+		f.recreateStore("volume://backups/" + name)
+		if record := f.settle(t, f.cluster).Status.Record.Restore; record != nil {
+			t.Fatalf("after Job %s, the restore has begun: %+v", name, record)
+		}
+	}
+	f.wantRestoreCondition(r, "RestoreFailed", "have changed since it was verified")
 }
 
 // TestDryRunMissesTarget verifies that a dry run shows if it cannot reach the requested moment.

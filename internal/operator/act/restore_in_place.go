@@ -187,9 +187,17 @@ func (a *Actor) verifyBackup(ctx context.Context, s *Scope, _ action.VerifyBacku
 }
 
 // CreatePreviewJob creates the Job that selects the source of a dry run. It only reads the store, so it needs no turn among the
-// actions on the cluster.
+// actions on the cluster. If there is a Job for another store or other keys, it only deletes that.
 func (a *Actor) CreatePreviewJob(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, from resource.RestoreFrom) error {
-	return a.CreateJob(ctx, resource.PreviewJob(r, from, a.JobInputs(c)))
+	job, former := resource.PreviewJob(r, from, a.JobInputs(c)), &batchv1.Job{}
+	found, err := a.getLive(ctx, client.ObjectKeyFromObject(job), former)
+	switch {
+	case err != nil:
+		return err
+	case found && metav1.IsControlledBy(former, r) && resource.InputsDiffer(resource.InputsOf(former), from.Inputs):
+		return a.DeleteJob(ctx, former)
+	}
+	return a.CreateJob(ctx, job)
 }
 
 // deleteVerificationJobs deletes the Jobs that verified the backup, because their pods would block the deletion of a

@@ -114,6 +114,7 @@ func (o *Observer) observeBackupSource(ctx context.Context, c *v1alpha1.EtcdClus
 			src.MissingInput = &state.Problem{Reason: missing.Reason, Message: missing.Message + ". The backup is restored once that is fixed.", Advice: missing.Advice}
 		}
 		src.Location, src.OriginUnchecked, from.SecretsVersion = describeBackupLocation(*from), from.OriginUnchecked, secrets.Version
+		from.Inputs = v1alpha1.InputHashes{Store: resource.HashStore(from.Store), Secrets: secrets.Source}
 	}
 	return src, from, o.observeSendJob(ctx, req, from, src)
 }

@@ -30,12 +30,11 @@ func (o *Observer) observeVerification(
 	if err != nil {
 		return err
 	}
+	job = job.forStore(c, r, from)
+
 	verification, result := &out.Verification, &cmp.Or(job.Result, &backupformat.Result{}).Fetch
 	verification.Job, verification.FileKept = job.Name, job.keeper != nil
-	if job.live != nil && !job.isLast {
-		completed := job.live.Status.CompletionTime
-		verification.Expired = result.Kept && job.keeper == nil || completed != nil && o.Now().Sub(completed.Time) > resource.VerificationMaxAge
-	}
+	verification.Expired = job.hasExpired(result.Kept, o.Now())
 	plain, manifest := ptr.Deref(result.Plain, backupformat.Content{}), result.Manifest
 	verification.State, verification.PodProblem, verification.Failure, verification.SizeBytes = job.State, job.PodProblem, job.Failure.Text, plain.Size
 	verification.Advice = o.adviseOnVerification(ctx, r, job.Job, out.FromPlugin)
@@ -50,6 +49,8 @@ func (o *Observer) observeVerification(
 	case isDifferentBackup(from, manifest):
 		verification.State, verification.Failure = state.JobFailed, "its EtcdBackup was deleted and applied again after the old one was verified, "+
 			"so it may have other data than you want"
+	case verification.State == state.JobSucceeded && job.isLast && job.hasOtherStore:
+		verification.State, verification.Failure = state.JobFailed, "its store or the keys have changed since it was verified"
 	case verification.State != state.JobSucceeded || result.Plain != nil:
 	case job.isLast:
 		verification.State, verification.Failure = state.JobFailed, "the pod that verified it was deleted, and its result with it"
@@ -101,6 +102,8 @@ type verificationJob struct {
 	live *batchv1.Job
 	// isLast is true if no other Job can follow it.
 	isLast bool
+	// hasOtherStore is true if the store or its keys have changed since the Job was created.
+	hasOtherStore bool
 	// keeper is the running pod that has the result of a merge, or nil.
 	keeper *corev1.Pod
 }
@@ -124,6 +127,32 @@ func (o *Observer) observeVerificationJob(ctx context.Context, r *v1alpha1.EtcdR
 	pods, err := o.ListJobPods(ctx, job.live)
 	job.observeKeptFile(pods)
 	return job, err
+}
+
+// forStore compares the Job with the store that the restore would read now. from may be nil. The Job of a dry run for another store
+// counts as absent, and is replaced. Once the members are stopped, only the send Job can tell what the store lacks.
+func (j verificationJob) forStore(c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, from *resource.RestoreFrom) verificationJob {
+	record := c.Status.Record.Restore
+	if hasBegun := record != nil && record.UID == string(r.UID); hasBegun || j.live == nil || from == nil {
+		return j
+	}
+
+	j.hasOtherStore = resource.InputsDiffer(resource.InputsOf(j.live), from.Inputs)
+	if j.hasOtherStore && r.Spec.DryRun {
+		return verificationJob{}
+	}
+	return j
+}
+
+// hasExpired reports whether a second Job must verify the backup again. wasKept is true if this one has kept the file for sending.
+func (j verificationJob) hasExpired(wasKept bool, now time.Time) bool {
+	if j.live == nil || j.isLast {
+		return false
+	}
+
+	completed := j.live.Status.CompletionTime
+	isOld := completed != nil && now.Sub(completed.Time) > resource.VerificationMaxAge
+	return isOld || j.hasOtherStore || wasKept && j.keeper == nil
 }
 
 // observeKeptFile counts the Job as succeeded if one of its pods has kept a verified file.

@@ -83,6 +83,8 @@ type RestoreFrom struct {
 	Job   v1alpha1.JobTemplate
 	// SecretsVersion changes whenever a Secret of the store does.
 	SecretsVersion string
+	// Inputs identifies the store and the keys for which the result of a verification or a dry run holds.
+	Inputs v1alpha1.InputHashes
 	// Version and BackupRevision come from the EtcdBackup's status. They are zero without an EtcdBackup.
 	Version        string
 	BackupRevision int64
@@ -148,6 +150,7 @@ func (in JobInputs) newReadJob(r *v1alpha1.EtcdRestore, name string, from Restor
 		request.Cluster, labels = backupformat.Cluster{Namespace: r.Namespace, Name: cluster}, restoreSelector(cluster)
 	}
 	job := in.newJob(jobOwner{r, v1alpha1.KindEtcdRestore, mergeMaps(ownedLabels(cluster), labels)}, name, from.Job, request)
+	SetInputs(&job.ObjectMeta, from.Inputs)
 	if job.Spec.TTLSecondsAfterFinished = nil; read.KeepFor != 0 {
 		return connectToMembers(job, cluster)
 	}
