@@ -80,7 +80,7 @@ func (r *EtcdBackupStoreReconciler) performAction(ctx context.Context, o stores.
 		return client.IgnoreNotFound(r.Client.Delete(ctx, o.Job, client.Preconditions{UID: &o.Job.UID}, client.PropagationPolicy(metav1.DeletePropagationBackground)))
 	}
 	in := resource.JobInputs{BackupImage: r.Actor.BackupImage, ProxyEnv: r.Actor.ProxyEnv, Defaults: resource.JobDefaults(o.User.Cluster)}
-	job := resource.GuardJob(resource.StoreProbeJob(o.Store, o.User.Job, resource.Scope(o.Inputs), in), r.Observer.Now())
+	job := resource.GuardJob(resource.StoreProbeJob(o.Store, o.User.Cluster, o.User.Job, resource.Scope(o.Inputs), in), r.Observer.Now())
 	return client.IgnoreAlreadyExists(r.Client.Create(ctx, job, client.FieldOwner(act.FieldManager)))
 }
 

@@ -27,6 +27,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/internal/operator/status"
+	"github.com/quorate/quorate/internal/operator/stores"
 )
 
 // statusFieldManager owns the status fields that inform users. act.FieldManager owns the fields in which the operator
@@ -37,11 +38,16 @@ const statusFieldManager = "quorate-status"
 func (r *EtcdClusterReconciler) updateStatus(
 	ctx context.Context, cluster *v1alpha1.EtcdCluster, observed *observe.Result, d decision.Decision, actionErr error,
 ) error {
+	unchosenStore, err := stores.FindWithoutEncryptionChoice(ctx, r.Observer.CacheReader(), cluster)
+	if err != nil {
+		return err
+	}
+
 	view := status.View{
 		Namespace: cluster.Namespace, Name: cluster.Name,
 		Generation: cluster.Generation, Desired: observed.Desired, Observation: observed.Observation, Decision: d, Backups: observed.Backups,
 		Selector:    labels.SelectorFromSet(resource.Selector(cluster.Name)).String(),
-		ServiceName: names.ClientService(cluster.Name), OldNamesProblem: observed.OldNames.Problem,
+		ServiceName: names.ClientService(cluster.Name), OldNamesProblem: observed.OldNames.Problem, StoreWithoutEncryptionChoice: unchosenStore,
 	}
 	view.Observation.Record.ClusterID = recordedClusterID(cluster, observed)
 	if actionErr != nil {

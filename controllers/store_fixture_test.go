@@ -41,13 +41,14 @@ func newClusterWithStore(t *testing.T, replicas int) *clusterFixture {
 	return f
 }
 
-// createStore creates an EtcdBackupStore. A bucket uses the Secret of createStoreSecret.
+// createStore creates an EtcdBackupStore. A bucket is unencrypted, and uses the Secret of createStoreSecret.
 func (f *clusterFixture) createStore(name, url string) *v1alpha1.EtcdBackupStore {
 	f.t.Helper()
 	store := &v1alpha1.EtcdBackupStore{Namespace: f.cluster.Namespace, Name: name}
 	if store.Spec.URL = url; strings.HasPrefix(url, "s3://") {
 		store.Spec.SecretName = "s3"
 	}
+	store.Spec.Unencrypted = store.Spec.NeedsEncryptionChoice()
 	create(f.t, store)
 	return store
 }
@@ -82,14 +83,19 @@ func (f *clusterFixture) setSecretKey(name, key, value string) {
 	f.Observer.Secrets.Forget(client.ObjectKeyFromObject(secret))
 }
 
+func newAgeIdentity(t *testing.T) *age.X25519Identity {
+	t.Helper()
+	identity, err := age.GenerateX25519Identity()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return identity
+}
+
 // rotateRecipient encrypts the main store for a new key, whose identity is kept offline.
 func (f *clusterFixture) rotateRecipient() {
 	f.t.Helper()
-	identity, err := age.GenerateX25519Identity()
-	if err != nil {
-		f.t.Fatal(err)
-	}
-	f.setSecretKey("s3", backupformat.KeyRecipients, identity.Recipient().String())
+	f.setSecretKey("s3", backupformat.KeyRecipients, newAgeIdentity(f.t).Recipient().String())
 	f.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) {
 		s.Encryption = &v1alpha1.BackupEncryption{SecretName: "s3", OfflineIdentities: true}
 	})

@@ -306,6 +306,10 @@ const (
 	DrillFailed Reason = "DrillFailed"
 	// KnownVulnerabilities: members run a release of etcd with known vulnerabilities.
 	KnownVulnerabilities Reason = "KnownVulnerabilities"
+	// EncryptionNotChosen: a bucket for this cluster's backups has neither spec.encryption nor spec.unencrypted.
+	//
+	// For a Job: the store has neither spec.encryption nor spec.unencrypted, and has no backup yet, or its newest one is encrypted.
+	EncryptionNotChosen Reason = "EncryptionNotChosen"
 	// AgentsCurrent: the members run the operator's member image, or will start with it.
 	AgentsCurrent Reason = "AgentsCurrent"
 	// AgentOutdated: members still run an earlier member image, and lack the fixes of the operator's.

@@ -26,7 +26,8 @@ const (
 	ConditionSettingIneffective = "SettingIneffective"
 	// ConditionOldNamesBroken: True: after a move, the old StatefulSet runs again, or an old Service leads elsewhere. It does not affect Ready. Absent otherwise.
 	ConditionOldNamesBroken = "OldNamesBroken"
-	// ConditionSecured: True: all clients and members must use TLS, and no vulnerability of this etcd release is known.
+	// ConditionSecured: True: all clients and members must use TLS, no vulnerability of this etcd release is known,
+	// and each bucket for backups has `encryption` or `unencrypted`.
 	ConditionSecured = "Secured"
 	// ConditionMembersUpToDate: True: the members run the operator's member image. False does not affect Ready.
 	ConditionMembersUpToDate = "MembersUpToDate"

@@ -1,6 +1,10 @@
 package v1alpha1
 
-import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+import (
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
 
 // EtcdBackupStore says where backups are stored, and which keys protect them. Clusters,
 // schedules, backups and restores in its namespace refer to it by name. Deleting it deletes
@@ -91,9 +95,16 @@ type EtcdBackupStoreSpec struct {
 	AddressingStyle S3AddressingStyle `json:"addressingStyle,omitempty"`
 
 	// Keys that encrypt every new backup. An unencrypted backup is then restored only by name,
-	// with `allowUnprotected`. Default: backups are not encrypted.
+	// with `allowUnprotected`. A bucket needs either this or `unencrypted`. Default: no keys.
 	// +optional
 	Encryption *BackupEncryption `json:"encryption,omitempty"`
+
+	// Whether backups and the archive may be written to a bucket without `encryption`, so that
+	// whoever can read the bucket can read every value. With neither field, Quorate writes to a
+	// bucket only if the newest backup there is already unencrypted. It has no effect beside
+	// `encryption`, on volume://, or on reading. Default: false.
+	// +optional
+	Unencrypted bool `json:"unencrypted,omitempty"`
 
 	// Key that signs every new backup, so that a restore rejects backups that someone else added
 	// to the store. An unsigned backup is then restored only by name, with `allowUnprotected`.
@@ -137,6 +148,13 @@ func (s *EtcdBackupStoreSpec) RequiresSignature() bool {
 	return s.Signing != nil || len(s.TrustedPublicKeys) > 0
 }
 
+// NeedsEncryptionChoice reports whether the store is a writable bucket that has neither `encryption` nor `unencrypted`.
+func (s *EtcdBackupStoreSpec) NeedsEncryptionChoice() bool {
+	isBucket := s.URL != "" && !strings.HasPrefix(s.URL, "volume://")
+	hasChosen := s.Encryption != nil || s.Unencrypted
+	return isBucket && !s.ReadOnly && !hasChosen
+}
+
 // EtcdBackupStoreStatus is the result of the last check of a store. Backups and restores do not wait for a check.
 type EtcdBackupStoreStatus struct {
 	// The generation that the operator last observed. It is -1 until the operator first sees
@@ -159,7 +177,7 @@ type EtcdBackupStoreStatus struct {
 	// +optional
 	Diagnoses []Diagnosis `json:"diagnoses,omitempty"`
 
-	// When the last check started.
+	// When the last check started. It is empty while no check covers the current spec and Secrets.
 	// +optional
 	LastCheckTime *metav1.Time `json:"lastCheckTime,omitempty"`
 

@@ -22,7 +22,7 @@ cluster:
 store: {}
   # url: s3://my-bucket/etcd
   # secretName: s3-credentials
-  # encryption: {secretName: backup-keys}
+  # encryption: {secretName: backup-keys} # A bucket needs this, or else unencrypted: true.
 
 # Instead of store.url: a new PVC, NAME-backups. Helm and Argo CD never delete it.
 storeVolume: {}

@@ -32,6 +32,7 @@ func main() {
 type operation struct {
 	backupformat.Request
 	log    *slog.Logger
+	guard  *job.EncryptionGuard
 	result backupformat.Result
 }
 
@@ -45,6 +46,7 @@ func run(ctx context.Context, args []string, stderr io.Writer) int {
 	log.SetOutput(io.Discard) // The S3 SDK copies server responses verbatim to the standard logger.
 	request, decodeErr := backupformat.DecodeRequest(strings.Join(args, ""))
 	o := &operation{Request: request, log: slog.New(slog.NewJSONHandler(stderr, nil)).With("operation", request.Operation())}
+	o.guard = job.NewEncryptionGuard(request)
 	var err error
 	if decodeErr != nil {
 		err = backupformat.Advise(backupformat.BadRequest.Errorf("the backup image of Quorate %s cannot carry out a request of Quorate %.40q (%w)",
@@ -120,7 +122,7 @@ func (o *operation) run(ctx context.Context) error {
 }
 
 // runWithoutKeys carries out the operations that need only the store.
-func (o *operation) runWithoutKeys(ctx context.Context, st *store.Store) (err error) {
+func (o *operation) runWithoutKeys(ctx context.Context, st job.Store) (err error) {
 	switch name := o.Selection.Name; {
 	case o.Delete != nil:
 		err = job.Delete(ctx, st, job.DeleteOptions{Name: name, UID: o.Delete.OwnerUID})
@@ -139,7 +141,7 @@ func (o *operation) runWithoutKeys(ctx context.Context, st *store.Store) (err er
 }
 
 // runReader carries out the operations that read backups with the store's keys.
-func (o *operation) runReader(ctx context.Context, st *store.Store) error {
+func (o *operation) runReader(ctx context.Context, st job.Store) error {
 	reader, keysErr := o.newReader(st, o.Selection)
 	switch {
 	case o.Check != nil:
@@ -161,12 +163,19 @@ func (o *operation) runReader(ctx context.Context, st *store.Store) error {
 	return o.recordFetched(st, fetched, err)
 }
 
-func (o *operation) openStore(ctx context.Context) (*store.Store, error) {
+// openedStore is the only access that an operation has to its store, so that none can write past the job.EncryptionGuard.
+type openedStore struct {
+	job.Store
+	io.Closer
+}
+
+func (o *operation) openStore(ctx context.Context) (openedStore, error) {
 	options := store.Options{URL: o.Store.URL, Region: o.Store.Region, PathStyle: o.Store.PathStyle, Credentials: o.Paths.Credentials}
 	if o.Archive != nil {
 		options.Patience = archivePatience
 	}
-	return store.Open(ctx, options)
+	st, err := store.Open(ctx, options)
+	return openedStore{o.guard.Wrap(st), st}, err
 }
 
 // recordFetched describes the snapshot that was read in the result, unless there is an error. It returns that error.

@@ -14,7 +14,7 @@ metadata:
 spec:
   url: s3://my-bucket/etcd
   secretName: s3-credentials
-  encryption: {secretName: backup-keys}
+  encryption: {secretName: backup-keys} # A bucket needs this, or else unencrypted: true.
   signing: {secretName: backup-keys}
 ---
 apiVersion: etcd.quorate.dev/v1alpha1

@@ -38,6 +38,7 @@ func (d *backupBench) createStore(ctx context.Context, edits ...func(*v1alpha1.E
 	for _, edit := range edits {
 		edit(store)
 	}
+	store.Spec.Unencrypted = store.Spec.NeedsEncryptionChoice()
 
 	meta := metav1.ObjectMeta{Name: bucketName, Namespace: namespace}
 	for _, object := range []client.Object{

@@ -44,6 +44,7 @@ func newBackupStore(name, url string, options ...backupStoreOption) *v1alpha1.Et
 	for _, option := range options {
 		option(&s.Spec)
 	}
+	s.Spec.Unencrypted = s.Spec.NeedsEncryptionChoice()
 	return s
 }
 

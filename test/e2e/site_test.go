@@ -51,8 +51,16 @@ func formatManifest(kind, name string, spec ...string) string {
 	return fmt.Sprintf("apiVersion: %s\nkind: %s\nmetadata: {name: %s}\nspec: {%s}\n", v1alpha1.GroupVersion, kind, name, strings.Join(spec, ", "))
 }
 
-// storeManifest returns an EtcdBackupStore whose prefix in the bucket is its name.
+// storeManifest returns an EtcdBackupStore whose prefix in the bucket is its name. It is unencrypted unless spec has keys.
 func (s *site) storeManifest(name string, spec ...string) string {
+	if !strings.Contains(strings.Join(spec, ", "), "encryption:") {
+		spec = append(spec, "unencrypted: true")
+	}
+	return s.literalStoreManifest(name, spec...)
+}
+
+// literalStoreManifest is storeManifest without a default for the choice of encryption.
+func (s *site) literalStoreManifest(name string, spec ...string) string {
 	return formatManifest(v1alpha1.KindEtcdBackupStore, name, append(spec, fmt.Sprintf("url: %q, secretName: %s", s.server.url(name), s.server.secretName()))...)
 }
 

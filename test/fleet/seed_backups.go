@@ -34,7 +34,7 @@ func (c *Cluster) SeedBackups(ctx context.Context, count int) error {
 		return err
 	}
 	store := &v1alpha1.EtcdBackupStore{Namespace: c.Key.Namespace, Name: secret.Name}
-	store.Spec.URL, store.Spec.SecretName = "s3://backups/etcd", secret.Name
+	store.Spec.URL, store.Spec.SecretName, store.Spec.Unencrypted = "s3://backups/etcd", secret.Name, true
 	if err := api.Create(ctx, store); err != nil {
 		return err
 	}

@@ -920,6 +920,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: atomic
+    - name: unencrypted
+      type:
+        scalar: boolean
     - name: url
       type:
         scalar: string

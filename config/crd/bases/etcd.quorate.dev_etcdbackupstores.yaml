@@ -86,7 +86,7 @@ spec:
               encryption:
                 description: |-
                   Keys that encrypt every new backup. An unencrypted backup is then restored only by name,
-                  with `allowUnprotected`. Default: backups are not encrypted.
+                  with `allowUnprotected`. A bucket needs either this or `unencrypted`. Default: no keys.
                 properties:
                   offlineIdentities:
                     description: |-
@@ -1009,6 +1009,13 @@ spec:
                 maxItems: 16
                 type: array
                 x-kubernetes-list-type: atomic
+              unencrypted:
+                description: |-
+                  Whether backups and the archive may be written to a bucket without `encryption`, so that
+                  whoever can read the bucket can read every value. With neither field, Quorate writes to a
+                  bucket only if the newest backup there is already unencrypted. It has no effect beside
+                  `encryption`, on volume://, or on reading. Default: false.
+                type: boolean
               url:
                 description: |-
                   Where backups are stored: s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
@@ -1175,7 +1182,8 @@ spec:
                 - condition
                 x-kubernetes-list-type: map
               lastCheckTime:
-                description: When the last check started.
+                description: When the last check started. It is empty while no check
+                  covers the current spec and Secrets.
                 maxLength: 35
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string

@@ -34,11 +34,11 @@ func (r Reason) IsOutage() bool {
 	return r == Unreachable || r == Interrupted || r == NoIdentity || r == Unknown
 }
 
-// IsStoreFailure reports whether the store refuses requests, or cannot be reached.
+// IsStoreFailure reports whether the store refuses requests, cannot be reached, or may not be written with its settings.
 func (r Reason) IsStoreFailure() bool {
 	return slices.Contains([]Reason{
 		AccessDenied, BadCredentials, NoIdentity, UntrustedCertificate, WrongBucket, StoreFull, ReadOnly,
-		Unreachable, Interrupted, BadLocation, StoreRefused, ProxyDenied,
+		Unreachable, Interrupted, BadLocation, StoreRefused, ProxyDenied, EncryptionNotChosen,
 	}, r)
 }
 
@@ -74,6 +74,8 @@ var (
 	TooLarge = declarePermanent("TooLarge")
 	WrongKey = declareRetryable("WrongKey")
 	BadKey   = declarePermanent("BadKey")
+
+	EncryptionNotChosen = declarePermanent("EncryptionNotChosen")
 )
 
 // Other failures of a Job.

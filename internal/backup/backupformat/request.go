@@ -27,6 +27,8 @@ type Request struct {
 	// Cluster and Timeline identify the running cluster. Timeline is zero if that is unknown, as for an external etcd.
 	Cluster  Cluster         `json:"cluster,omitzero"`
 	Timeline timeline.Record `json:"timeline,omitzero"`
+	// Predecessor is NAMESPACE/CLUSTER of the backups from which the Cluster recovers, if that is not its own name.
+	Predecessor string `json:"predecessor,omitempty"`
 	// Source is the etcd that Save reads, or Send during a move.
 	Source Source `json:"source,omitzero"`
 	// Selection is the state that Read and Send restore, and that Check only selects. Save, Find, Delete and Exempt need its Name.
@@ -59,6 +61,8 @@ type StoreAccess struct {
 	OfflineIdentities bool `json:"offlineIdentities,omitempty"`
 	// TrustedPublicKeys are Ed25519 keys in PEM. If there are any, backups must be signed.
 	TrustedPublicKeys []string `json:"trustedPublicKeys,omitempty"`
+	// NeedsEncryptionChoice allows writes only where they continue unencrypted backups; see job.EncryptionGuard.
+	NeedsEncryptionChoice bool `json:"needsEncryptionChoice,omitempty"`
 }
 
 // Paths locates the volumes of a Job. An empty path means that there is no such volume.
@@ -242,6 +246,11 @@ func (r Request) UsesKeys() bool {
 	onlyChangesObjects := r.Delete != nil || r.Prune != nil || r.Exempt != nil || r.Probe != nil
 	findsInherited := r.Confirm != nil || r.Find != nil && !r.Find.Own
 	return r.UsesStore() && !onlyChangesObjects && !findsInherited
+}
+
+// WritesData reports whether the operation stores data of etcd, or tests whether that would work.
+func (r Request) WritesData() bool {
+	return r.Save != nil || r.Archive != nil || r.Probe != nil && r.Probe.WriteIn != ""
 }
 
 // Encode returns the request as JSON.

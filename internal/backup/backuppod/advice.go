@@ -33,7 +33,7 @@ var (
 		backupformat.NoMember: {advice.ShowStatus, advice.AllowEgress}, backupformat.ArchiveRefused: {advice.ShowStatus},
 		backupformat.NoQuorum: {advice.ShowStatus, advice.SaveOneMember}, backupformat.KeysDiffer: {advice.ShowStatus, advice.SaveOneMember},
 		backupformat.SourceRefused: {advice.CorrectSourceSecret}, backupformat.DifferentClusters: {advice.ListVotersOfSource},
-		backupformat.UnsupportedEtcd: {advice.UpgradeSourceEtcd},
+		backupformat.UnsupportedEtcd: {advice.UpgradeSourceEtcd}, backupformat.EncryptionNotChosen: {advice.EncryptStore, advice.AllowUnencrypted},
 	}
 	volumeAdvice = adviceByReason{
 		backupformat.AccessDenied: {advice.GrantVolumeAccess}, backupformat.WrongBucket: {advice.CheckStoreServer},

@@ -83,3 +83,31 @@ func TestLargestRequest(t *testing.T) {
 		t.Errorf("the result is lost: %s, %v", got.Message, err)
 	}
 }
+
+// TestOnlyWritersNeedEncryptionChoice verifies that only a Job that writes to a bucket without a choice is guarded.
+func TestOnlyWritersNeedEncryptionChoice(t *testing.T) {
+	type request = backupformat.Request
+	writers := []request{{Save: &backupformat.Save{}}, {Archive: &backupformat.Archive{}}, {Probe: &backupformat.Probe{WriteIn: "prod"}}}
+	others := []request{
+		{Read: &backupformat.Read{}}, {Send: &backupformat.Send{}}, {Query: &backupformat.Query{}}, {Check: &backupformat.Check{}},
+		{Prune: &backupformat.Prune{}}, {Exempt: &backupformat.Exempt{}}, {Probe: &backupformat.Probe{}},
+	}
+	for _, c := range []struct {
+		store       v1alpha1.EtcdBackupStoreSpec
+		needsChoice bool
+	}{
+		{v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket"}, true},
+		{v1alpha1.EtcdBackupStoreSpec{URL: "gs://bucket", Signing: &v1alpha1.BackupSigning{SecretName: "keys"}}, true},
+		{v1alpha1.EtcdBackupStoreSpec{URL: "azblob://container"}, true},
+		{v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket", Unencrypted: true}, false},
+		{v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket", Encryption: &v1alpha1.BackupEncryption{SecretName: "keys"}}, false},
+		{v1alpha1.EtcdBackupStoreSpec{URL: "volume://backups"}, false},
+	} {
+		for i, r := range append(writers, others...) {
+			got := RequestOf(NewJob(c.store, Settings{}, r))
+			if want := c.needsChoice && i < len(writers); got.Operation() != r.Operation() || got.Store.NeedsEncryptionChoice != want {
+				t.Errorf("%s on %+v has the request %s", r.Operation(), c.store, got.Encode())
+			}
+		}
+	}
+}

@@ -164,6 +164,7 @@ func (p *podBuilder) mountSecret(name, secret string, optional *bool, keys ...st
 
 func (p *podBuilder) mountStore(store v1alpha1.EtcdBackupStoreSpec, r *backupformat.Request) {
 	r.Store = backupformat.StoreAccess{URL: store.URL, Region: store.Region}
+	r.Store.NeedsEncryptionChoice = r.WritesData() && store.NeedsEncryptionChoice()
 	if store.AddressingStyle != "" {
 		r.Store.PathStyle = new(store.AddressingStyle == v1alpha1.AddressingPath)
 	}

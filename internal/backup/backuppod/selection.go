@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/advice"
 )
 
@@ -74,6 +75,19 @@ func FormatNamedState(c *v1alpha1.EtcdCluster) string {
 	add("clusterNamespace", selector.ClusterNamespace)
 	add("clusterName", selector.ClusterName)
 	return "{" + strings.Join(fields, ", ") + "}"
+}
+
+// PredecessorOf returns the value for Request.Predecessor. c may be nil.
+func PredecessorOf(c *v1alpha1.EtcdCluster) string {
+	if storeref.OfRecovery(c) == "" {
+		return ""
+	}
+
+	s := SelectForBootstrap(c)
+	if s.Namespace == c.Namespace && s.Cluster == c.Name {
+		return ""
+	}
+	return s.Namespace + "/" + s.Cluster
 }
 
 // AdviseOnOrphan returns how to let spec.bootstrap.restore select an orphan.

@@ -29,6 +29,10 @@ var (
 		patchCluster(`spec.storeName="{store}"`, `spec.bootstrap.restore.storeName="{original}"`)) // The bootstrap would follow spec.storeName.
 	AllowStoreWrites = define("AllowStoreWrites", "If this namespace may write to that store, set {fields}",
 		patch("etcdbackupstore."+group+" {store}", `spec.readOnly=false`))
+	EncryptStore = define("EncryptStore", "To encrypt the backups, create a Secret with keys unless you have one, and set {fields} in EtcdBackupStore {store}",
+		patch("etcdbackupstore."+group+" {store}", `spec.encryption.secretName="{encryptionSecret}"`), see("docs/backup-stores.md#encryption-and-signing"))
+	AllowUnencrypted = define("AllowUnencrypted", "If whoever can read the bucket may read every value, set {fields} in EtcdBackupStore {store}",
+		patch("etcdbackupstore."+group+" {store}", `spec.unencrypted=true`))
 	CreateStorePVC  = define("CreateStorePVC", "Create PVC {pvc}")
 	InspectStorePVC = define("InspectStorePVC", "If the StorageClass of PVC {pvc} is wrong, delete the PVC and apply it again with the right one. "+
 		"The command shows its class and its Events", kubectl("describe pvc {pvc}"))
@@ -41,7 +45,7 @@ var (
 		kubectl("create secret generic {secret} --from-literal=access-key-id={newKeyId} --from-literal=secret-access-key={newSecretKey}"))
 	ApplySavedKeys = define("ApplySavedKeys", "Apply your saved copy of Secret {secret}. New keys cannot decrypt or verify the existing backups",
 		kubectl("apply -f {secret}.yaml"))
-	CreateBackupKeys  = define("CreateBackupKeys", "Only if the store has no backup yet, create new keys", plugin("backup-keys {secret}"))
+	CreateBackupKeys  = define("CreateBackupKeys", "Only if no backup in the store needs former keys, create new keys", plugin("backup-keys {secret}"))
 	CorrectSecretName = define("CorrectSecretName", "If the Secret's name is misspelled, set {fields} in EtcdBackupStore {store}",
 		patch("etcdbackupstore."+group+" {store}",
 			`spec.secretName="{secret}"`, `spec.encryption.secretName="{encryptionSecret}"`, `spec.signing.secretName="{signingSecret}"`))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/names"
 )
 
@@ -38,6 +39,7 @@ func archiverSelector(cluster string) map[string]string {
 func ArchiverJob(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, secretsVersion string, in JobInputs) *batchv1.Job {
 	r := archiveRequest(s, c)
 	r.Archive.ID = Scope(r, in, s.Spec.Template.Job, secretsVersion)
+	r.Predecessor = backuppod.PredecessorOf(c) // It matters only for the first segment, so its change needs no new pod.
 	job := in.newJob(scheduleOwner(s), ArchiverJobName(s.Name), s.Spec.Template.Job, r, namespaceGuardEnv(s.Namespace)...)
 	// With a pod failure policy, Kubernetes would not replace the terminating pod of a dead node.
 	job.Spec.PodFailurePolicy, job.Spec.BackoffLimit = nil, new(int32(math.MaxInt32))

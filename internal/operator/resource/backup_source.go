@@ -34,6 +34,7 @@ func setSource(r *backupformat.Request, b *v1alpha1.EtcdBackup, c *v1alpha1.Etcd
 	}
 	// With the ID, a retry does not save the data of a cluster that was restored in the meantime.
 	r.Cluster.UID, r.Cluster.ID, r.Timeline = string(c.UID), c.Status.ClusterID, timelineOrZero(c)
+	r.Predecessor = backuppod.PredecessorOf(c)
 	for _, m := range c.Status.Members {
 		r.Source.Endpoints = append(r.Source.Endpoints, names.ClientURL(c, etcd.PodName(m.Name)))
 	}

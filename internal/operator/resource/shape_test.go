@@ -27,7 +27,7 @@ func buildAllJobs(c *v1alpha1.EtcdCluster, job v1alpha1.JobTemplate) []*batchv1.
 	return []*batchv1.Job{
 		resource.SaveJob(b, c, in), resource.EraseJob(b, in), resource.StoreCheckJob(s, resource.StoreCheckRequest{}, in),
 		resource.VerificationJob(&v1alpha1.EtcdRestore{}, from, in), resource.SendJob(c, c, from, nil, in),
-		resource.StoreProbeJob(&v1alpha1.EtcdBackupStore{Spec: in.Store}, job, "", in),
+		resource.StoreProbeJob(&v1alpha1.EtcdBackupStore{Spec: in.Store}, nil, job, "", in),
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 )
 
 // probeDeadline is the time limit for the Job that tests the access to a store.
@@ -16,9 +17,13 @@ const probeDeadline = 5 * time.Minute
 func StoreProbeJobName(store string) string { return store + "-probe" }
 
 // StoreProbeJob builds the Job that lists a store and, unless it is read-only, writes to it. It writes in the directory of its
-// namespace, because a policy may allow no other. own holds the settings of the store's user.
-func StoreProbeJob(s *v1alpha1.EtcdBackupStore, own v1alpha1.JobTemplate, scope string, in JobInputs) *batchv1.Job {
+// namespace, because a policy may allow no other. c and own are the cluster and the settings of the store's user. c may be nil.
+func StoreProbeJob(s *v1alpha1.EtcdBackupStore, c *v1alpha1.EtcdCluster, own v1alpha1.JobTemplate, scope string, in JobInputs) *batchv1.Job {
 	r := backupformat.Request{Timeout: time.Minute, Probe: &backupformat.Probe{}}
+	r.Cluster.Namespace, r.Predecessor = s.Namespace, backuppod.PredecessorOf(c)
+	if c != nil {
+		r.Cluster.Name = c.Name
+	}
 	if in.Store = s.Spec; !s.Spec.ReadOnly {
 		r.Probe.WriteIn = s.Namespace
 	}

@@ -14,17 +14,19 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// securedCondition returns the Secured condition, which is false if plaintext is allowed or the etcd version has known
-// vulnerabilities. Its message also warns if the data came from a backup of unchecked origin.
+// securedCondition returns the Secured condition, which is false if plaintext is allowed, the etcd version has known
+// vulnerabilities, or a bucket lacks a choice of encryption. Its message also warns if the data came from a backup of unchecked origin.
 func securedCondition(v View) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionSecured, Status: metav1.ConditionFalse}
-	plaintext, vulnerabilities := describePlaintext(v), findVulnerabilities(v)
-	m := plaintext.Join(vulnerabilities.AsNote())
+	plaintext, vulnerabilities, bucket := describePlaintext(v), findVulnerabilities(v), describeUnchosenEncryption(v.StoreWithoutEncryptionChoice)
+	m := plaintext.Join(vulnerabilities.AsNote()).Join(bucket.AsNote())
 	switch {
 	case !plaintext.IsEmpty():
 		c.Reason = string(reason.PlaintextAllowed)
 	case !vulnerabilities.IsEmpty():
 		c.Reason = string(reason.KnownVulnerabilities)
+	case !bucket.IsEmpty():
+		c.Reason = string(reason.EncryptionNotChosen)
 	case v.Desired.OptionalClientCerts:
 		c.Status, c.Reason = metav1.ConditionTrue, string(reason.ClientCertificatesOptional)
 		m = message.New("Peers authenticate each other by certificates. Clients need a certificate or, only while etcd's authentication is on, a password")
@@ -36,6 +38,16 @@ func securedCondition(v View) metav1.Condition {
 	}
 	c.Message = v.printer.Print(m)
 	return c
+}
+
+// describeUnchosenEncryption is empty if store is.
+func describeUnchosenEncryption(store string) message.Message {
+	if store == "" {
+		return message.Message{}
+	}
+	return message.Newf("EtcdBackupStore %q has neither spec.encryption nor spec.unencrypted, "+
+		"so whoever can read its bucket can read the backups that are written there", store).
+		Advise(advice.EncryptStore.With("store", store), advice.AllowUnencrypted.With("store", store))
 }
 
 // findVulnerabilities describes the known vulnerabilities of the etcd version that a member runs, or of spec.version

@@ -27,6 +27,8 @@ type View struct {
 	Decision        decision.Decision
 	// Backups is the health of the cluster's backups.
 	Backups health.Health
+	// StoreWithoutEncryptionChoice names a bucket for the cluster's backups that has neither encryption nor unencrypted, or is empty.
+	StoreWithoutEncryptionChoice string
 	// OldNamesProblem is the message of the condition OldNamesBroken, or empty.
 	OldNamesProblem message.Message
 	// Failure is the error of the decision's action. It is zero if the action did not fail.

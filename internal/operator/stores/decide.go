@@ -42,6 +42,10 @@ type Decision struct {
 	Status v1alpha1.EtcdBackupStoreStatus
 }
 
+func (d *Decision) forgetLastCheck() {
+	d.Status.Record.LastCheckInputs, d.Status.LastCheckTime = v1alpha1.InputHashes{}, nil
+}
+
 // readiness is the Ready condition before it is printed.
 type readiness struct {
 	status  metav1.ConditionStatus
@@ -72,7 +76,7 @@ func (o Observation) decide(d *Decision, now time.Time) readiness {
 	if isCurrent {
 		ready = readiness{recorded.Status, reason.Reason(recorded.Reason), diagnosis.Read(d.Status.Conditions, d.Status.Diagnoses, recorded.Type)}
 	} else {
-		d.Status.Record.LastCheckInputs = v1alpha1.InputHashes{}
+		d.forgetLastCheck()
 	}
 	switch {
 	case o.Problem != nil:
@@ -84,7 +88,7 @@ func (o Observation) decide(d *Decision, now time.Time) readiness {
 		return o.followJob(d, ready, now)
 	case isCurrent && !o.isCheckDue(*recorded, d.Status.LastCheckTime.Time, now):
 	case o.User.Description == "" && !o.Secrets.HasCredentials: // The pod would bind a volume on any node, or use any cloud identity.
-		d.Status.Record.LastCheckInputs = v1alpha1.InputHashes{}
+		d.forgetLastCheck()
 		return readiness{metav1.ConditionUnknown, reason.NotUsed, message.New("The store is checked once an EtcdCluster, a schedule or a backup names it")}
 	case !o.CreateError.IsEmpty():
 		return readiness{metav1.ConditionFalse, reason.CheckFailed, o.CreateError.Note("Quorate tries again")}
@@ -151,12 +155,23 @@ func (o Observation) evaluateJob() readiness {
 				Advise(advice.CorrectJobTemplate.With("field", "spec.job").If(!o.JobState.WaitsForPVC()))}
 	case o.Store.Spec.ReadOnly:
 		return readiness{metav1.ConditionTrue, reason.Readable, message.New("The store can be read" + user)}
-	case r.Warning != "":
-		return readiness{metav1.ConditionTrue, reason.Writable,
-			message.Newf("The store can be written and read%s, but retention may be unable to delete: %s", user, message.Clause(r.Warning)).
-				Advise(advice.AllowStoreDeletion)}
 	}
-	return readiness{metav1.ConditionTrue, reason.Writable, message.New("The store can be written and read" + user)}
+	return readiness{metav1.ConditionTrue, reason.Writable, o.describeWritable(r.Warning)}
+}
+
+// describeWritable returns the message after a successful check. warning is why the check could not delete, or empty.
+func (o Observation) describeWritable(warning string) message.Message {
+	m := message.New("The store can be written and read" + o.describeUser())
+	if warning != "" {
+		m = message.Newf("The store can be written and read%s, but retention may be unable to delete: %s", o.describeUser(), message.Clause(warning)).
+			Advise(advice.AllowStoreDeletion)
+	}
+
+	if name := o.Store.Name; o.Store.Spec.NeedsEncryptionChoice() {
+		m = m.Note("It has neither spec.encryption nor spec.unencrypted, and stays unencrypted because its newest backup is").
+			Advise(advice.EncryptStore.With("store", name), advice.AllowUnencrypted.With("store", name))
+	}
+	return m
 }
 
 func (o Observation) describeUser() string {

@@ -53,8 +53,8 @@ func (inv *Inventory) Store(name string) (*v1alpha1.EtcdBackupStore, error) {
 // adviseStore lists the stores. Without any, it shows a manifest with the name and the URL, which may be empty.
 func adviseStore(stores []v1alpha1.EtcdBackupStore, name, url string) string {
 	if len(stores) == 0 {
-		return fmt.Sprintf("Apply one like this:\n"+minimalStore+"\nSee %s for credentials and encryption",
-			cmp.Or(name, "backups"), cmp.Or(url, "s3://BUCKET/PREFIX"), output.DocsURL("backup.md"))
+		return fmt.Sprintf("Apply one like this:\n"+minimalStore+"\nTo write to a bucket, add encryption: {secretName: KEYS}, or else unencrypted: true.\n"+
+			"See %s for credentials and keys", cmp.Or(name, "backups"), cmp.Or(url, "s3://BUCKET/PREFIX"), output.DocsURL("backup-stores.md"))
 	}
 	var choices strings.Builder
 	for _, s := range stores {

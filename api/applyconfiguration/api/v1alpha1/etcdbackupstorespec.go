@@ -32,8 +32,13 @@ type EtcdBackupStoreSpecApplyConfiguration struct {
 	// VirtualHosted.
 	AddressingStyle *apiv1alpha1.S3AddressingStyle `json:"addressingStyle,omitempty"`
 	// Keys that encrypt every new backup. An unencrypted backup is then restored only by name,
-	// with `allowUnprotected`. Default: backups are not encrypted.
+	// with `allowUnprotected`. A bucket needs either this or `unencrypted`. Default: no keys.
 	Encryption *BackupEncryptionApplyConfiguration `json:"encryption,omitempty"`
+	// Whether backups and the archive may be written to a bucket without `encryption`, so that
+	// whoever can read the bucket can read every value. With neither field, Quorate writes to a
+	// bucket only if the newest backup there is already unencrypted. It has no effect beside
+	// `encryption`, on volume://, or on reading. Default: false.
+	Unencrypted *bool `json:"unencrypted,omitempty"`
 	// Key that signs every new backup, so that a restore rejects backups that someone else added
 	// to the store. An unsigned backup is then restored only by name, with `allowUnprotected`.
 	// Default: backups are not signed.
@@ -92,6 +97,14 @@ func (b *EtcdBackupStoreSpecApplyConfiguration) WithAddressingStyle(value apiv1a
 // If called multiple times, the Encryption field is set to the value of the last call.
 func (b *EtcdBackupStoreSpecApplyConfiguration) WithEncryption(value *BackupEncryptionApplyConfiguration) *EtcdBackupStoreSpecApplyConfiguration {
 	b.Encryption = value
+	return b
+}
+
+// WithUnencrypted sets the Unencrypted field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Unencrypted field is set to the value of the last call.
+func (b *EtcdBackupStoreSpecApplyConfiguration) WithUnencrypted(value bool) *EtcdBackupStoreSpecApplyConfiguration {
+	b.Unencrypted = &value
 	return b
 }
 

@@ -19,7 +19,7 @@ type EtcdBackupStoreStatusApplyConfiguration struct {
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// Cause and advice of each condition that has advice. Conditions with the same message share one entry.
 	Diagnoses []DiagnosisApplyConfiguration `json:"diagnoses,omitempty"`
-	// When the last check started.
+	// When the last check started. It is empty while no check covers the current spec and Secrets.
 	LastCheckTime *metav1.Time `json:"lastCheckTime,omitempty"`
 	// Public half of the signing key in PEM format, for `trustedPublicKeys` of a store that reads these backups.
 	PublicKey *string `json:"publicKey,omitempty"`

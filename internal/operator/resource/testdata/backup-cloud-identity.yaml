@@ -47,7 +47,7 @@ spec:
       automountServiceAccountToken: true
       containers:
       - args:
-        - '{"version":"v0.0.0-dev","timeout":21600000000000,"store":{"url":"gs://bucket"},"paths":{"result":"/dev/termination-log","source":"/etc/quorate/source","scratch":"/scratch"},"cluster":{"namespace":"prod","name":"demo","uid":"0a1b2c3d-0000-4000-8000-000000000001","id":"c1d"},"source":{"endpoints":["https://demo-0.demo-peers.prod.svc:2379","https://demo-1.demo-peers.prod.svc:2379","https://demo-2.demo-peers.prod.svc:2379"]},"selection":{"name":"prod/demo/nightly.0a1b2c3d-0000-4000-8000-000000000009"},"save":{"maxBytesPerSecond":104857600,"awaitApproval":true}}'
+        - '{"version":"v0.0.0-dev","timeout":21600000000000,"store":{"url":"gs://bucket","needsEncryptionChoice":true},"paths":{"result":"/dev/termination-log","source":"/etc/quorate/source","scratch":"/scratch"},"cluster":{"namespace":"prod","name":"demo","uid":"0a1b2c3d-0000-4000-8000-000000000001","id":"c1d"},"source":{"endpoints":["https://demo-0.demo-peers.prod.svc:2379","https://demo-1.demo-peers.prod.svc:2379","https://demo-2.demo-peers.prod.svc:2379"]},"selection":{"name":"prod/demo/nightly.0a1b2c3d-0000-4000-8000-000000000009"},"save":{"maxBytesPerSecond":104857600,"awaitApproval":true}}'
         env:
         - name: JOB_UID
           valueFrom:

@@ -32,6 +32,7 @@ func TestNextStepOfReadyCluster(t *testing.T) {
 		{"BackupHealthy", "Unknown", reason.NoBackup, false},
 		{"SettingIneffective", "True", reason.SelectorMatchesNoMember, true},
 		{"Secured", "False", reason.KnownVulnerabilities, true},
+		{"Secured", "False", reason.EncryptionNotChosen, true},
 		{"Secured", "False", reason.PlaintextAllowed, false},
 		{"MembersUpToDate", "False", reason.AgentOutdated, true},
 	} {

@@ -198,7 +198,7 @@ func findProblems(c *v1alpha1.EtcdCluster) map[string]bool {
 		case v1alpha1.ConditionOldNamesBroken, v1alpha1.ConditionClientCertificateExpiring, v1alpha1.ConditionSettingIneffective:
 			problems[condition.Type] = condition.Status == metav1.ConditionTrue
 		case v1alpha1.ConditionSecured: // Plaintext is the user's choice.
-			problems[condition.Type] = condition.Reason == string(reason.KnownVulnerabilities)
+			problems[condition.Type] = condition.Status == metav1.ConditionFalse && condition.Reason != string(reason.PlaintextAllowed)
 		case v1alpha1.ConditionCertificatesValid:
 			problems[condition.Type] = condition.Status == metav1.ConditionFalse || etcdcluster.IsRotatingCAs(c)
 		default:
