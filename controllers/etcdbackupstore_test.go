@@ -46,6 +46,50 @@ func TestStoreProbe(t *testing.T) {
 	f.wantWrites(t, 0, "a deleted store", func() { reconcileOnce(t, &EtcdBackupStoreReconciler{f.Operator}, store) })
 }
 
+// TestStoreCheckCountsForItsInputs verifies that the status has nothing of an earlier check once the spec, the credentials, the keys,
+// the cloud identity or the volume has changed.
+func TestStoreCheckCountsForItsInputs(t *testing.T) {
+	t.Parallel()
+	f := newClusterWithStore(t, 1)
+	f.createStoreSecret()
+	f.passStoreCheck()
+	wantNewCheck := func(changed string) {
+		t.Helper()
+		reconcileOnce(t, &EtcdBackupStoreReconciler{f.Operator}, f.getStore())
+		if status := f.getStore().Status; reasonOf(status.Conditions, v1alpha1.ConditionReady) != "Checking" || status.LastCheckTime != nil {
+			t.Fatalf("after a change of %s, the status is %+v", changed, status)
+		}
+		f.passStoreCheck()
+	}
+
+	f.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.Region = "eu-west-1" })
+	wantNewCheck("the spec")
+	f.setSecretKey("s3", "secret-access-key", "renewed")
+	wantNewCheck("the credentials")
+	f.rotateRecipient()
+	wantNewCheck("the encryption")
+	f.rotateRecipient()
+	wantNewCheck("the keys")
+
+	account := &corev1.ServiceAccount{Namespace: f.cluster.Namespace, Name: "default", Annotations: map[string]string{v1alpha1.AnnotationBackups: "true"}}
+	create(t, account)
+	f.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.SecretName, s.Encryption = "", nil })
+	wantNewCheck("the Secret's name")
+	account.Annotations["eks.amazonaws.com/role-arn"] = "another"
+	update(t, account)
+	wantNewCheck("the cloud identity")
+
+	f.recreateStore("volume://backups")
+	for range 2 {
+		pvc := &corev1.PersistentVolumeClaim{Namespace: f.cluster.Namespace, Name: "backups", Spec: f.getPVC(0).Spec}
+		create(t, pvc)
+		wantNewCheck("the volume")
+		pvc.Finalizers = nil
+		update(t, pvc)
+		remove(t, pvc)
+	}
+}
+
 // TestStoreIsCheckedAfterFailedScheduleCheck verifies that a store does not stay Writable during an outage that a schedule reports.
 func TestStoreIsCheckedAfterFailedScheduleCheck(t *testing.T) {
 	t.Parallel()

@@ -72,11 +72,23 @@ func Observe(ctx context.Context, observer *observe.Observer, store *v1alpha1.Et
 	if o.Secrets, o.Problem, err = observer.CheckStoreInputs(ctx, store, settings); err != nil {
 		return o, err
 	}
-	if o.Inputs.Store, o.Inputs.Secrets = resource.Scope(store.Spec), o.Secrets.Version; user != nil {
-		o.Inputs.Settings = resource.Scope(settings, user.Job.Resources)
-	}
+	o.Inputs = o.hashInputs(settings)
 	o.Job, o.JobState, err = observer.ObserveJob(ctx, store, resource.StoreProbeJobName(store.Name))
 	return o, err
+}
+
+// hashInputs covers all that the result of a check depends on, except for the store's server. settings is nil without a user.
+func (o Observation) hashInputs(settings *v1alpha1.PodTemplate) v1alpha1.InputHashes {
+	var judgedBy []string // Without a choice of encryption, the backups of the user's cluster decide.
+	if c := o.User.Cluster; c != nil && o.Store.Spec.NeedsEncryptionChoice() {
+		judgedBy = []string{c.Name, backuppod.PredecessorOf(c)}
+	}
+
+	inputs := v1alpha1.InputHashes{Store: resource.Scope(o.Store.Spec, o.Secrets.VolumeUID, judgedBy), Secrets: o.Secrets.Version}
+	if settings != nil {
+		inputs.Settings = resource.Scope(settings, o.User.Job.Resources, o.Secrets.Identity)
+	}
+	return inputs
 }
 
 func findFailedScheduleCheck(schedules []v1alpha1.EtcdBackupSchedule) (latest time.Time) {
