@@ -53,6 +53,7 @@ func TestPolicyIsBound(t *testing.T) {
 	for _, want := range []string{
 		" name: quorate-retain-volumes-own\n", " policyName: quorate-retain-volumes-own\n",
 		" name: quorate-protect-moves-own\n", " policyName: quorate-protect-moves-own\n",
+		" name: quorate-warn-unencrypted-own\n", " policyName: quorate-warn-unencrypted-own\n",
 		" name: quorate-warn-wildcards-own\n", " policyName: quorate-warn-wildcards-own\n",
 		" name: quorate-protect-cas-own\n", " policyName: quorate-protect-cas-own\n", " selector: {}\n",
 		" name: quorate-protect-volumes-own\n", " policyName: quorate-protect-volumes-own\n",

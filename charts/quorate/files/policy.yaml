@@ -282,6 +282,57 @@ metadata:
     app.kubernetes.io/managed-by: kustomize
     app.kubernetes.io/name: quorate
     app.kubernetes.io/part-of: quorate
+  name: quorate-warn-unencrypted
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    resourceRules:
+    - apiGroups:
+      - etcd.quorate.dev
+      apiVersions:
+      - v1alpha1
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - etcdbackupstores
+  validations:
+  - expression: '!variables.writesToBucket || has(object.spec.encryption) || variables.isUnencrypted'
+    message: Quorate writes to this bucket only if its newest backup is already unencrypted.
+      To encrypt backups, set spec.encryption.secretName to a Secret from "kubectl
+      quorate backup-keys". If whoever can read the bucket may read every value, set
+      spec.unencrypted to true.
+  - expression: '!has(object.spec.encryption) || !variables.isUnencrypted'
+    message: spec.unencrypted has no effect beside spec.encryption, but would allow
+      unencrypted backups if that were removed by mistake. Remove spec.unencrypted.
+  variables:
+  - expression: '!object.spec.url.startsWith(''volume://'') && !object.spec.?readOnly.orValue(false)'
+    name: writesToBucket
+  - expression: object.spec.?unencrypted.orValue(false)
+    name: isUnencrypted
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/component: api
+    app.kubernetes.io/managed-by: kustomize
+    app.kubernetes.io/name: quorate
+    app.kubernetes.io/part-of: quorate
+  name: quorate-warn-unencrypted
+spec:
+  policyName: quorate-warn-unencrypted
+  validationActions:
+  - Warn
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/component: api
+    app.kubernetes.io/managed-by: kustomize
+    app.kubernetes.io/name: quorate
+    app.kubernetes.io/part-of: quorate
   name: quorate-warn-wildcards
 spec:
   failurePolicy: Ignore

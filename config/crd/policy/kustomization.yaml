@@ -6,6 +6,7 @@ resources:
 - protect_moves.yaml
 - protect_volumes.yaml
 - retain_volumes.yaml
+- warn_unencrypted.yaml
 - warn_wildcards.yaml
 labels:
 - pairs:
