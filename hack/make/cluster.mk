@@ -114,7 +114,7 @@ embedded-member: ## Build the member with another etcd release for the embedded 
 embedded-store: dist/versitygw
 	@mkdir -p $(embedded_images) && ln -sf "$(CURDIR)/$<" $(embedded_images)/e2e-versitygw:e2e
 
-embedded_tests := Create|PodDeleted|Scale|ConfigChange|ReplaceLostVolume|RestoreFromVolume
+embedded_tests := Create|PodsAskNoMetadataServer|PodDeleted|Scale|ConfigChange|ReplaceLostVolume|RestoreFromVolume
 embedded_test_state := dist/cluster-test
 embedded_test_down := $(embedded_bin)/quorate-cluster --state $(embedded_test_state) down
 embedded_test_kubectl := $(embedded_bin)/kubectl --kubeconfig $(embedded_test_state)/kubeconfig

@@ -32,11 +32,11 @@ e2e: $(gotestsum) e2e-prepare ## Run the end-to-end tests on the local Kubernete
 
 # For CI: tests of docs/promises.md that assert no latency, and the only images that they need.
 e2e_promises := ConfigChange|SecondOperator|ReplaceLostVolume|AllPodsDeleted|RecoverFromSurvivor|BootstrappedOnce
-e2e_promises := $(e2e_promises)|UnreachableIsNotDead|NameTaken|BackupEncrypted|PlaintextRefused
+e2e_promises := $(e2e_promises)|UnreachableIsNotDead|NameTaken|BackupEncrypted|PlaintextRefused|PodsAskNoMetadataServer
 e2e_promises_tars := $(patsubst %,$(images_dir)/%.tar,operator member backup e2e-client versitygw)
 
 .PHONY: e2e-promises
-e2e-promises: $(gotestsum) local-up $(e2e_promises_tars) ## Run ten end-to-end tests of the promises on the local Kubernetes
+e2e-promises: $(gotestsum) local-up $(e2e_promises_tars) ## Run the end-to-end tests of the main promises on the local Kubernetes
 	@$(QUORATE_CLUSTER) load $(e2e_promises_tars)
 	@$(MAKE) e2e-operator
 	@$(QUORATE_CLUSTER) tune throughput

@@ -8,8 +8,6 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"strconv"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -110,33 +108,13 @@ func (c *cluster) forceDeletePods(names ...string) {
 	}
 }
 
-// freezeMember sends SIGSTOP to a member's process, which simulates a paused machine. All nodes run on this machine,
-// so the process can be found by the pod UID: in its cgroup, or on the embedded Kubernetes in its arguments.
+// freezeMember sends SIGSTOP to a member's process, which simulates a paused machine.
 func (c *cluster) freezeMember(name string) (resume func()) {
 	c.t.Helper()
-	uid := string(c.pods()[name].UID)
-	cgroupFiles, err := filepath.Glob("/proc/[0-9]*/cgroup")
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	for _, file := range cgroupFiles {
-		cgroup, _ := os.ReadFile(file) // the process may have exited
-		command, _ := os.ReadFile(filepath.Join(filepath.Dir(file), "comm"))
-		arguments, _ := os.ReadFile(filepath.Join(filepath.Dir(file), "cmdline"))
-		if !strings.Contains(string(cgroup)+string(arguments), uid) || !strings.HasPrefix(string(command), "member") {
-			continue
-		}
-		pid, err := strconv.Atoi(filepath.Base(filepath.Dir(file)))
-		if err == nil {
-			err = syscall.Kill(pid, syscall.SIGSTOP)
-		}
-		if err != nil {
-			c.t.Fatalf("stop the process of %s: %v", name, err)
-		}
-		resume = func() { _ = syscall.Kill(pid, syscall.SIGCONT) } // the process may have exited
-		c.t.Cleanup(resume)
-		return resume
-	}
-	c.t.Fatalf("no process of %s is on this machine", name)
-	return nil
+	pid := c.findMemberProcess(name)
+	must(c.t, syscall.Kill(pid, syscall.SIGSTOP))
+
+	resume = func() { _ = syscall.Kill(pid, syscall.SIGCONT) } // the process may have exited
+	c.t.Cleanup(resume)
+	return resume
 }

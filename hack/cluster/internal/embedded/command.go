@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/url"
 	"os"
 	"os/exec"
@@ -17,6 +18,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
+	"github.com/quorate/quorate/hack/cluster/internal/config"
 	"github.com/quorate/quorate/hack/cluster/internal/network"
 )
 
@@ -124,6 +126,7 @@ func (w *podWorker) environment(c *corev1.Container) (map[string]string, error) 
 		"HOSTNAME": w.pod().Name, "HOME": w.dir, "KUBECONFIG": w.kubeconfigPath(),
 		"EMBEDDED_POD_IP": w.ip, "EMBEDDED_DNS": w.nodes.cluster.ControlPlaneAddress(network.LoopbackDNSPort).String(),
 	}
+	maps.Copy(env, config.ContainerEnvironment())
 	for _, variable := range c.Env {
 		value := expandVariables(variable.Value, env)
 		if variable.ValueFrom != nil {

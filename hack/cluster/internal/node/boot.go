@@ -35,6 +35,9 @@ func Boot(ctx context.Context, l state.NodeLayout, c *state.Cluster, images []im
 	if err := writeConfigFiles(l, c); err != nil {
 		return err
 	}
+	if err := writeRuntimeSpec(ctx, l); err != nil {
+		return err
+	}
 	for _, group := range []string{l.Cgroup(), l.SystemCgroup()} {
 		if err := cgroup.Create(group); err != nil {
 			return err
