@@ -134,7 +134,8 @@ func TestEmptyStartNamesNoTenant(t *testing.T) {
 	tenant := createCluster(t, nil).Namespace
 	f, _ := newLookAlikeFixture(t, v1alpha1.NoBackupStartEmpty, tenant)
 
-	if warning := f.wantEmptyStart(corev1.EventTypeWarning); !strings.Contains(warning, "with this name in other namespaces") || strings.Contains(warning, tenant) {
+	warning := f.wantEmptyStart(corev1.EventTypeWarning)
+	if !strings.Contains(warning, "with this name in other namespaces") || strings.Contains(warning, tenant) {
 		t.Errorf("the Event is %q", warning)
 	}
 }

@@ -205,7 +205,7 @@ func TestUpgradeKeepsResults(t *testing.T) {
 	if got, _ := s.listGoodResults(); got != allOfCluster {
 		t.Errorf("before the schedule is reconciled, the cluster shows %q", got)
 	}
-	if s.reconcile().HasAction() || s.reconcile().HasAction() {
+	if first, second := s.reconcile(), s.reconcile(); first.HasAction() || second.HasAction() {
 		t.Error("the upgrade starts a backup, a check or a drill")
 	}
 	if ofCluster, ofSchedule := s.listGoodResults(); ofCluster != allOfCluster || ofSchedule != allOfSchedule {

@@ -90,7 +90,7 @@ disabled_plugins = [
 
     [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
       runtime_type = "io.containerd.runc.v2"
-      base_runtime_spec = "{{.Path "` + RuntimeSpecFile + `"}}"
+      base_runtime_spec = "{{.Path "`+RuntimeSpecFile+`"}}"
 
       [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc.options]
         Root = "{{.RunPath "runc"}}"

@@ -48,7 +48,8 @@ func copySnapshot(c *state.Cluster, candidates []state.Member) *decision.Decisio
 	}
 	switch {
 	case source.JobOutdated:
-		return decision.Act(action.DeleteSendJob{}, reason.Restoring, fmt.Sprintf("The EtcdCluster, its store or the operator has changed. Replacing Job %q.", source.Job))
+		return decision.Act(action.DeleteSendJob{}, reason.Restoring,
+			fmt.Sprintf("The EtcdCluster, its store or the operator has changed. Replacing Job %q.", source.Job))
 	case source.State == state.JobFailed && source.Retryable: // The back-off between the Job's pods limits the rate.
 		return decision.Act(action.DeleteSendJob{}, reason.Restoring,
 			fmt.Sprintf("The store is not available: %s. Trying again.", message.Clause(source.Failure))).Advise(source.Advice...).Advise(rollbackAdvice(c))
