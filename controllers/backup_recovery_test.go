@@ -137,16 +137,18 @@ func TestRecoveryBrokenBySpec(t *testing.T) {
 		"which does not exist":         {StoreName: "missing"},
 		"which is read-only":           {StoreName: original.Name},
 		"always selects the same":      {StoredName: "a.1", ClusterName: "old"},
+		"the same backup":              {BackupName: "first"},
+		"the same backup or file":      {ClaimName: "snapshots", File: "etcd.db"},
 	} {
 		s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &source} })
 		s.wantRecoveryHealth(metav1.ConditionFalse, "RecoveryBroken", message)
+		if point := getCluster(t, s.cluster).Status.RecoveryPoint; point.Check != v1alpha1.RecoveryCheckFailed {
+			t.Errorf("with %+v, status.recoveryPoint is %+v", source, point)
+		}
+
 		s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap.Copy = true })
 		s.wantRecoveryHealth(metav1.ConditionTrue, "BackupRecent", "is a copy")
 	}
-	s.updateCluster(func(c *v1alpha1.EtcdCluster) {
-		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{BackupName: "first"}}
-	})
-	s.wantRecoveryHealth(metav1.ConditionTrue, "BackupRecent", "would not restore the newest backup")
 }
 
 // TestRecoveryAdvice runs the command for each manifest that would not bring the cluster back.

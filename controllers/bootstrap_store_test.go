@@ -126,6 +126,7 @@ func TestBootstrapOfFormedCluster(t *testing.T) {
 			t.Errorf("%d writes, want one to the status", writes)
 		}
 	}
-	apply(setBootstrapStore, "the data that its PVCs already had")
+	apply(setBootstrapStore, "")
+	apply(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap.Restore.ClusterName = "other" }, "the data that its PVCs already had")
 	apply(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap = nil }, "")
 }

@@ -110,6 +110,26 @@ func TestConsentNamesTheObject(t *testing.T) {
 	f.wantEmptyStart(corev1.EventTypeNormal)
 }
 
+// TestMistypedNameFindsSibling verifies that the first advice selects the backups of a cluster that has vanished from the same namespace,
+// and never those of one that exists.
+func TestMistypedNameFindsSibling(t *testing.T) {
+	t.Parallel()
+	f, key := newLookAlikeFixture(t, "")
+	create(t, &v1alpha1.EtcdCluster{Namespace: f.cluster.Namespace, Name: "running", Spec: f.cluster.Spec})
+	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap.Restore.StoreName = mainStore }) // This replaces the Job.
+	f.settle(t, f.cluster)
+
+	siblings := backupformat.LookAlikes{Siblings: []string{"running", "production"}}
+	finishJob(t, key, true, backupformat.Result{Fetch: backupformat.FetchResult{StoreEmpty: true, LookAlikes: siblings}})
+	f.wantStalled("NoBackupFound", "does not exist: "+f.cluster.Namespace+"/production.")
+
+	runCommand(t, f.readMessage(v1alpha1.ConditionStalled).Advice[0].Command)
+	f.settle(t, f.cluster)
+	if request := backuppod.RequestOf(getAs[batchv1.Job](t, key)); request.Selection.Cluster != "production" {
+		t.Errorf("the next Job has the request %s", request.Encode())
+	}
+}
+
 // TestRecoveryNamesOrphan verifies that a manifest without ifNoBackup gets the command for the former namespace first.
 func TestRecoveryNamesOrphan(t *testing.T) {
 	t.Parallel()

@@ -7,7 +7,10 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
+
+	"github.com/agnivade/levenshtein"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/store"
@@ -17,6 +20,8 @@ const (
 	// maxRejectedManifests limits the reads in the directory of a cluster that has other keys. The oldest manifest is read in addition,
 	// because the user may have only the keys from before a rotation.
 	maxRejectedManifests = 8
+	// maxSiblings is the number of other clusters in the selected namespace that are named.
+	maxSiblings = 5
 	// maxLookAlikeBytes leaves room for the other fields of a Result.
 	maxLookAlikeBytes = backupformat.MaxResultSize - 1300
 )
@@ -26,10 +31,16 @@ var namespaceDirPattern = regexp.MustCompile(`^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])
 
 // FindLookAlikes searches all namespaces of the store for backups with the name of the selected cluster, or of the new one. Only
 // Kubernetes knows which of them are orphans. A refused request is no error, because credentials may be limited to one namespace.
-func (r Reader) FindLookAlikes(ctx context.Context, s backupformat.Selection) (found backupformat.LookAlikes, _ error) {
+func (r Reader) FindLookAlikes(ctx context.Context, s backupformat.Selection) (found backupformat.LookAlikes, err error) {
+	found.Siblings, err = r.listSiblings(ctx, s)
+	if err != nil {
+		return found, err
+	}
+
 	namespaces, err := r.Store.ListDirectories(ctx, "")
 	if err != nil {
-		return backupformat.LookAlikes{Incomplete: true}, onlyOutage(ctx, err)
+		found.Incomplete = true
+		return found, onlyOutage(ctx, err)
 	}
 
 	results, err := searchEach(ctx, listLookAlikeDirs(s, namespaces), func(dir string) ([]backupformat.LookAlikes, error) {
@@ -45,6 +56,24 @@ func (r Reader) FindLookAlikes(ctx context.Context, s backupformat.Selection) (f
 		found.HasOthers, found.Incomplete = found.HasOthers || result.HasOthers, found.Incomplete || result.Incomplete
 	}
 	return limitLookAlikes(found), nil
+}
+
+// listSiblings returns other clusters of the selected namespace, in case the selected name is mistyped. The most similar names come first.
+func (r Reader) listSiblings(ctx context.Context, s backupformat.Selection) (names []string, _ error) {
+	dirs, err := r.Store.ListDirectories(ctx, s.Namespace+"/")
+	if err != nil {
+		return nil, onlyOutage(ctx, err)
+	}
+
+	for _, dir := range dirs {
+		if name := path.Base(dir); name != s.Cluster && namespaceDirPattern.MatchString(name+"/") {
+			names = append(names, name)
+		}
+	}
+	slices.SortStableFunc(names, func(a, b string) int {
+		return cmp.Compare(levenshtein.ComputeDistance(a, s.Cluster), levenshtein.ComputeDistance(b, s.Cluster))
+	})
+	return names[:min(len(names), maxSiblings)], nil
 }
 
 // listLookAlikeDirs returns the directories to search, without a final slash.
@@ -110,7 +139,7 @@ func limitLookAlikes(found backupformat.LookAlikes) backupformat.LookAlikes {
 		return cmp.Or(a.LastBackup.Compare(b.LastBackup), cmp.Compare(a.String(), b.String()))
 	})
 
-	size := 0
+	size := len(strings.Join(found.Siblings, `","`))
 	for i, l := range found.Accepted {
 		text, _ := json.Marshal(l) // The time was decoded from JSON.
 		if size += len(text) + 1; size > maxLookAlikeBytes {

@@ -139,6 +139,22 @@ func TestLookAlikesInFailingStore(t *testing.T) {
 	}
 }
 
+// TestSiblings verifies that a mistyped name finds the namespace's other clusters, the most similar first, and no other tenant's.
+func TestSiblings(t *testing.T) {
+	t.Parallel()
+	h := newHistory(t)
+	m := h.save(1, firstTimeline)
+	for _, dir := range []string{"prod/a", "prod/bb", "prod/cache", "prod/billing", "prod/inventory", "prod/external.etcd", "other/demos"} {
+		h.copyManifest(m, dir, 2, h.signer)
+	}
+
+	found, err := h.selector.reader(h.st, h.ids).FindLookAlikes(t.Context(), backupformat.Selection{Namespace: "prod", Cluster: "deno"})
+	must(t, err)
+	if got := strings.Join(found.Siblings, " "); got != "demo a bb cache billing" {
+		t.Errorf("the siblings are %q", got)
+	}
+}
+
 // TestLookAlikesFitIntoResult verifies that a fleet of running clusters neither breaks the result nor hides an old orphan.
 func TestLookAlikesFitIntoResult(t *testing.T) {
 	t.Parallel()

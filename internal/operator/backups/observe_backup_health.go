@@ -91,9 +91,12 @@ func (o Observer) evaluateBackupHealth(
 			return h, err
 		}
 		h = h.WithRecovery(recovery, cluster)
-	case c.Spec.Bootstrap != nil:
-		h = h.WithoutRecovery(c.Spec.Bootstrap.Copy,
-			advice.RecoverNewestBackup.With("store", cmp.Or(findOwnStore(c, schedules), c.Spec.StoreName)).If(c.Spec.Bootstrap.Restore != nil))
+	case c.Spec.Bootstrap == nil || c.Spec.Bootstrap.Restore == nil:
+	case c.Spec.Bootstrap.Copy:
+		h = h.AsCopy()
+	default: // The bootstrap names an EtcdBackup, or a file on a PVC.
+		ownStore := cmp.Or(findOwnStore(c, schedules), c.Spec.StoreName)
+		h = h.WithRecovery(health.Recovery{NamesOneBackup: true, NamesOtherData: true, OwnStore: ownStore}, cluster)
 	}
 	h.RecoveryPoint = summarizeRecoveryPoint(c, h, clusterBackups, schedules)
 	return h, nil

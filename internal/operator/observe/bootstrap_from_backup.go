@@ -49,12 +49,17 @@ func (o *Observer) observeBootstrapSource(ctx context.Context, c *v1alpha1.EtcdC
 	return err
 }
 
-// isRestoreSkipped reports whether existing data took precedence over spec.bootstrap.restore: the cluster found it on
-// its volumes, or had already started empty although the spec now names other data than its own newest backup.
+// isRestoreSkipped reports whether spec.bootstrap.restore names other data than the cluster's own newest, and existing data took
+// precedence: the cluster found it on its volumes, or had already started empty.
 func isRestoreSkipped(c *v1alpha1.EtcdCluster) bool {
 	spec, record := c.Spec.Bootstrap, c.Status.Record.Bootstrap
-	return spec != nil && spec.Restore != nil && c.Status.ClusterID != "" && c.Status.Record.Restore == nil &&
-		(record == nil || record.Restore == nil && !resource.NoBackupPolicy(c).AllowsEmptyStart() && !SelectsOwnNewestBackup(c, *spec.Restore))
+	if spec == nil || spec.Restore == nil || SelectsOwnNewestBackup(c, *spec.Restore) {
+		return false
+	}
+
+	hasFirstData := c.Status.ClusterID != "" && c.Status.Record.Restore == nil
+	wasAdopted := record == nil
+	return hasFirstData && (wasAdopted || record.Restore == nil && !resource.NoBackupPolicy(c).AllowsEmptyStart())
 }
 
 // SelectsOwnNewestBackup reports whether the source only prepares the cluster for a disaster.

@@ -30,8 +30,21 @@ func (o *Observer) observeEmptyStore(
 	}
 	if len(found.Orphans) > 0 {
 		empty.RecoverAdvice = backuppod.AdviseOnOrphan(c, found.Orphans[0])
+		return empty, nil
 	}
-	return empty, nil
+
+	var siblings backupformat.LookAlikes
+	for _, name := range reported.Siblings {
+		siblings.Accepted = append(siblings.Accepted, backupformat.LookAlike{Namespace: from.Namespace, Cluster: name})
+	}
+	gone, err := orphans.Find(ctx, o.Cached, o.Live, siblings)
+	for _, sibling := range gone.Orphans {
+		empty.FormerSiblings = append(empty.FormerSiblings, sibling.String())
+	}
+	if len(gone.Orphans) > 0 {
+		empty.RecoverAdvice = backuppod.AdviseOnOrphan(c, gone.Orphans[0])
+	}
+	return empty, err
 }
 
 // desiredEmptyStart returns what allows a new cluster to start without a backup.

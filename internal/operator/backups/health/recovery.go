@@ -42,7 +42,7 @@ func (h Health) WithRecovery(r Recovery, cluster summary.Cluster) Health {
 	case !cluster.Formed, r.NamesOneBackup && h.LastVerifiedName == "":
 		return h
 	case r.NamesOneBackup:
-		cause = message.New("It always selects the same storedName or file", useOwnStore)
+		cause = message.New("It always selects the same backup or file", useOwnStore)
 	case !r.StoreFound:
 		cause = message.Newf("It reads EtcdBackupStore %q, which does not exist", r.Store).Advise(useOwnStore, advice.CreateStore.With("store", r.Store))
 	case r.ReadOnly:
@@ -103,15 +103,10 @@ func (r Recovery) adviseOwnStore() advice.Advice {
 	return advice.RecoverFromScheduledStore.With("store", r.OwnStore).If(r.OwnStore != "" && r.OwnStore != r.Store)
 }
 
-// WithoutRecovery returns the health of a cluster whose bootstrap is a copy's, is a move, or names an EtcdBackup or a PVC. That is no
-// fault, but the message must not suggest a way back. a is the advice for a cluster that is no copy.
-func (h Health) WithoutRecovery(isCopy bool, a advice.Advice) Health {
-	switch {
-	case h.State != Recent:
-	case isCopy:
+// AsCopy returns the health of a cluster with spec.bootstrap.copy. That is no fault, but the message must not suggest a way back.
+func (h Health) AsCopy() Health {
+	if h.State == Recent {
 		h.Message = h.Message.Note("This cluster is a copy: after a disaster, spec.bootstrap would not restore its own backups")
-	default:
-		h.Message = h.Message.Note("After a disaster, spec.bootstrap would not restore the newest backup").Advise(a)
 	}
 	return h
 }

@@ -5,7 +5,6 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -23,17 +22,12 @@ func describeRetainedVolumes(c *state.Cluster, finding *memberapi.Finding) strin
 
 // listDataChoices returns how to keep the volumes, and how to restore the state that the spec names.
 func listDataChoices(c *state.Cluster) []advice.Advice {
-	named := c.NamedState
-	if named == nil {
+	switch {
+	case c.NamedState == nil:
 		return nil
+	case c.NamedState.LacksStore:
+		return []advice.Advice{advice.RemoveBootstrap, c.RestoreAdvice()}
+	default:
+		return []advice.Advice{advice.KeepRetainedVolumes, c.RestoreAdvice()}
 	}
-
-	keep := advice.KeepRetainedVolumes
-	if named.LacksStore {
-		keep = advice.RemoveBootstrap
-	}
-	if named.RestoreFlags == nil {
-		return []advice.Advice{keep, advice.ApplyRestoreAgain.With("id", c.Record.ClusterID)}
-	}
-	return []advice.Advice{keep, advice.RestoreNamedState.With("flags", list.Join(named.RestoreFlags))}
 }

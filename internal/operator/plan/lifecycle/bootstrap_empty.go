@@ -1,12 +1,14 @@
 package lifecycle
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
+	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -41,7 +43,10 @@ func askBeforeEmptyStart(c *state.Cluster) *decision.Decision {
 	} else {
 		d = decision.Blocked(reason.NoBackupFound, fmt.Sprintf("No member starts, because the store has no backup of this cluster under %s. "+
 			"That is expected on the first day. After a disaster, it means that the URL or a name is wrong", store.Directory),
-			advice.CorrectStoreURL.With("store", store.StoreName))
+			cmp.Or(store.RecoverAdvice, advice.CorrectStoreURL.With("store", store.StoreName)))
+		if len(store.FormerSiblings) > 0 {
+			d.Note("The store has backups under other names whose cluster does not exist: " + list.Join(store.FormerSiblings))
+		}
 		noteLookAlikes(d, store)
 	}
 

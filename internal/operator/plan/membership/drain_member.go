@@ -83,7 +83,7 @@ func reportUnsafeRemoval(c *state.Cluster, member state.ListedMember, reasonCode
 	healthy := c.HealthyVotersExcept(member.Entry.ID)
 	if remaining == 0 {
 		return decision.Blocked(reason.MemberLost, fmt.Sprintf("%s: %s. It is the only voter, so it cannot be replaced", member, cause),
-			advice.RestoreBackup.Proven())
+			c.RestoreAdvice().Proven())
 	}
 	if d := checkCorruptAlarmCount(c); d != nil {
 		return d

@@ -87,7 +87,7 @@ func checkHashMajority(c *state.Cluster) *decision.Decision {
 	}
 	return decision.Blocked(reason.KeysDiffer, fmt.Sprintf(
 		"The data of the members differs, and no majority agrees: the comparison at revision %d gives %d hashes. Quorate changes nothing",
-		latest.Revision, len(latest.MembersByHash)), advice.CompareMembers, advice.ReplaceWrongMember, advice.RestoreBackup).IfLasting()
+		latest.Revision, len(latest.MembersByHash)), advice.CompareMembers, advice.ReplaceWrongMember, c.RestoreAdvice()).IfLasting()
 }
 
 // HashMismatchNote keeps a difference visible while an earlier rule waits.

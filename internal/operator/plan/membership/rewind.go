@@ -65,5 +65,5 @@ func ReportFormerTimeline(c *state.Cluster) *decision.Decision {
 		"The cluster went back in time: the data of %s is from timeline %s, which a restore or recovery has ended. "+
 			"No member has the writes of timeline %s",
 		list.Join(state.MemberNames(reverted)), reverted[0].Agent.Volume.Authorization.ClusterID, c.Record.ClusterID),
-		advice.ReturnVolume, advice.RestoreBackup.Proven())
+		advice.ReturnVolume, c.RestoreAdvice().Proven())
 }

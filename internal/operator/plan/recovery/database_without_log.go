@@ -110,7 +110,7 @@ func reportNoSurvivor(c *state.Cluster, cause string) *decision.Decision {
 	if m, found := mostCompleteDatabase(c.Members); found {
 		return d.Note(m.NotReadyMessage()).Advise(c.DatabaseRestoreAdvice(m).Proven())
 	}
-	return d.Advise(advice.RestoreBackup.Proven())
+	return d.Advise(c.RestoreAdvice().Proven())
 }
 
 // reportWritesAtRisk offers to restore the database of the best member, or to give up the writes of all that are ahead of the survivor.

@@ -127,7 +127,7 @@ func reportPermanentQuorumLoss(c *state.Cluster, expected []state.Member) *decis
 	case len(lost) == len(expected) && found:
 		return d.Advise(c.DatabaseRestoreAdvice(restorable).Proven())
 	case len(lost) == len(expected):
-		return d.Advise(advice.RestoreBackup.Proven())
+		return d.Advise(c.RestoreAdvice().Proven())
 	case found:
 		d.Note(fmt.Sprintf("The database of %s can be read, up to revision %d. If it has writes that the survivor lacks, a recovery stops and deletes nothing",
 			restorable.Name, restorable.Agent.Database.Revision))

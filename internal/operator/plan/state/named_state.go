@@ -3,6 +3,7 @@ package state
 import (
 	"slices"
 
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -31,6 +32,19 @@ func (s NamedState) isMomentOf(fork timeline.Record) bool {
 
 // MustChooseData reports whether the user has yet to choose between the data on retained volumes and NamedState.
 func (c *Cluster) MustChooseData() bool { return c.Record.AwaitsDataChoice && c.NamedState != nil }
+
+// RestoreAdvice returns how to replace the cluster's data from a backup. While the user has yet to choose, that is the state
+// which the spec names, and not the newest.
+func (c *Cluster) RestoreAdvice() advice.Advice {
+	switch {
+	case !c.MustChooseData():
+		return advice.RestoreBackup
+	case c.NamedState.RestoreFlags == nil:
+		return advice.ApplyRestoreAgain.With("id", c.Record.ClusterID)
+	default:
+		return advice.RestoreNamedState.With("flags", list.Join(c.NamedState.RestoreFlags))
+	}
+}
 
 // AwaitsDataChoiceAs returns the value of Record.AwaitsDataChoice for a cluster that is recorded with this ID.
 // Only the adoption of volumes sets it, so that spec.bootstrap has no effect on a cluster that has served.

@@ -139,7 +139,9 @@ type EmptyStore struct {
 	StoreName, Directory string
 	// Orphans lists, for a message, the look-alikes that the store's keys accept and whose cluster is known not to exist. It is empty if there are none.
 	Orphans string
-	// RecoverAdvice selects the newest of the orphans.
+	// FormerSiblings are the clusters with another name that have backups in the same namespace, and do not exist. They are looked up only without orphans.
+	FormerSiblings []string
+	// RecoverAdvice selects the newest of the orphans, or else the first of FormerSiblings. It is zero if there is neither.
 	RecoverAdvice advice.Advice
 	// HasOthers is true if there are look-alikes that are no orphans. They may belong to other tenants, and have no names here.
 	HasOthers bool
