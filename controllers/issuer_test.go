@@ -52,21 +52,9 @@ func startCertManager(t *testing.T) {
 	t.Helper()
 	binary := filepath.Join(t.TempDir(), "certmanager")
 	runGoInCertManagerDir(t, "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", binary, ".") // e2e.mk's flags, to share the build cache
-	user, err := testEnv.AddUser(envtest.User{Name: "cert-manager", Groups: []string{"system:masters"}}, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	config, err := user.KubeConfig()
-	if err != nil {
-		t.Fatal(err)
-	}
-	path := filepath.Join(t.TempDir(), "kubeconfig")
-	if err := os.WriteFile(path, config, 0o600); err != nil {
-		t.Fatal(err)
-	}
 	ctx, stop := context.WithCancel(context.Background())
 	cmd := exec.CommandContext(ctx, binary)
-	cmd.Env = append(os.Environ(), "KUBECONFIG="+path)
+	cmd.Env = append(os.Environ(), "KUBECONFIG="+testEnv.WriteKubeconfig(t, "cert-manager", "system:masters"))
 	var output bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &output, &output
 	if err := cmd.Start(); err != nil {

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -18,12 +17,10 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/runtime"
-	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
@@ -31,6 +28,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/observe"
 	builders "github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/apiserver"
 )
 
 // apiServer is a client of the kube-apiserver that all tests of this package share. There is no kubelet and no
@@ -38,7 +36,7 @@ import (
 var apiServer client.WithWatch
 
 // testEnv runs the kube-apiserver and its etcd.
-var testEnv *envtest.Environment
+var testEnv *apiserver.Server
 
 func TestMain(m *testing.M) {
 	os.Exit(runWithAPIServer(m))
@@ -46,33 +44,21 @@ func TestMain(m *testing.M) {
 
 func runWithAPIServer(m *testing.M) int {
 	ctrl.SetLogger(logr.Discard())
-	binaries := os.Getenv("KUBEBUILDER_ASSETS")
-	if binaries == "" {
-		binaries, _ = filepath.Abs(filepath.Join("..", ".embedded", "bin"))
-	}
-	if _, err := os.Stat(filepath.Join(binaries, "kube-apiserver")); err != nil {
-		fmt.Fprintf(os.Stderr, "%v: run `make kubernetes-programs`\n", err)
-		return 1
-	}
-	testEnv = &envtest.Environment{BinaryAssetsDirectory: binaries, CRDDirectoryPaths: crdInstallOptions().Paths, ErrorIfCRDPathMissing: true}
-	// No controller deletes the Services of finished tests, and the default range has only 254 addresses.
-	testEnv.ControlPlane.GetAPIServer().Configure().Set("service-cluster-ip-range", "10.0.0.0/16")
-	// These operators list without a cache. The watch cache would delay such lists until etcd has reported its progress.
-	testEnv.ControlPlane.GetAPIServer().Configure().Set("watch-cache", "false")
-	config, err := testEnv.Start()
+
+	var err error
+	testEnv, err = apiserver.Start(apiserver.Options{Flags: map[string]string{
+		// No controller deletes the Services of finished tests, and the default range has only 254 addresses.
+		"service-cluster-ip-range": "10.0.0.0/16",
+		// These operators list without a cache. The watch cache would delay such lists until etcd has reported its progress.
+		"watch-cache": "false",
+	}})
 	if err != nil {
-		fmt.Fprintln(os.Stderr, "starting a kube-apiserver:", err)
+		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}
 	defer func() { _ = testEnv.Stop() }()
-	scheme := runtime.NewScheme()
-	if err := errors.Join(clientgoscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
-		panic(err)
-	}
-	if apiServer, err = client.NewWithWatch(config, client.Options{Scheme: scheme}); err != nil {
-		fmt.Fprintln(os.Stderr, "creating a client:", err)
-		return 1
-	}
+
+	apiServer = testEnv.Client
 	return m.Run()
 }
 
@@ -212,8 +198,3 @@ func failCreation[T client.Object](o *testOperator, err error) {
 
 // errNoLimits is the error of an admission policy that rejects a Job.
 var errNoLimits = apierrors.NewForbidden(batchv1.Resource("jobs"), "any", errors.New("limits are required"))
-
-// crdInstallOptions returns the options that install Quorate's CRDs.
-func crdInstallOptions() envtest.CRDInstallOptions {
-	return envtest.CRDInstallOptions{Paths: []string{filepath.Join("..", "config", "crd", "bases")}, ErrorIfPathMissing: true}
-}

@@ -48,11 +48,11 @@ func TestUninstallWithBackups(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			s := newStoreFixture(t, binary, func(b *v1alpha1.EtcdBackup) { b.Spec.WhenExpired = v1alpha1.ExpiryDelete })
 			b := s.takeBackup()
-			if err := envtest.UninstallCRDs(testEnv.Config, crdInstallOptions()); err != nil {
+			if err := envtest.UninstallCRDs(testEnv.Config, envtest.CRDInstallOptions{Paths: testEnv.CRDDirectoryPaths}); err != nil {
 				t.Fatal(err)
 			}
 			s.waitForCRDDeletion(c.withOperator)
-			if _, err := envtest.InstallCRDs(testEnv.Config, crdInstallOptions()); err != nil {
+			if _, err := envtest.InstallCRDs(testEnv.Config, envtest.CRDInstallOptions{Paths: testEnv.CRDDirectoryPaths}); err != nil {
 				t.Fatal(err)
 			}
 			if remaining := s.settleBackup(); remaining != nil {

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"filippo.io/age"
 	"go.etcd.io/etcd/etcdutl/v3/etcdutl"
@@ -17,24 +16,23 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/apiserver"
 	"github.com/quorate/quorate/test/realetcd"
 )
 
 // withAPIServer runs a kube-apiserver on the etcd while it calls fn.
 func withAPIServer(t *testing.T, m *realetcd.Member, fn func(typedcorev1.SecretInterface)) {
-	env := &envtest.Environment{ControlPlaneStartTimeout: 2 * time.Minute}
-	env.ControlPlane.GetAPIServer().Configure().Set("etcd-servers", m.ClientURL).
-		Set("etcd-cafile", m.TLS.TrustedCAFile).Set("etcd-certfile", m.TLS.CertFile).Set("etcd-keyfile", m.TLS.KeyFile)
-	config, err := env.Start()
+	server, err := apiserver.Start(apiserver.Options{WithoutCRDs: true, Flags: map[string]string{
+		"etcd-servers": m.ClientURL, "etcd-cafile": m.TLS.TrustedCAFile, "etcd-certfile": m.TLS.CertFile, "etcd-keyfile": m.TLS.KeyFile,
+	}})
 	must(t, err)
-	defer func() { _ = env.Stop() }()
-	fn(kubernetes.NewForConfigOrDie(config).CoreV1().Secrets("default"))
+	defer func() { _ = server.Stop() }()
+	fn(kubernetes.NewForConfigOrDie(server.Config).CoreV1().Secrets("default"))
 }
 
 // restoreAsInGuide runs the guide's etcdutl command, and starts the member on the result.

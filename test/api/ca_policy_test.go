@@ -4,7 +4,6 @@ package api
 
 import (
 	"context"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -16,11 +15,11 @@ import (
 	quantity "k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/apiserver"
 )
 
 const demoSelector = "--selector=" + v1alpha1.LabelCluster + "=demo"
@@ -131,15 +130,13 @@ func testCAGarbageCollection(t *testing.T) {
 
 // useEmptyServer replaces the shared server with one that has no CRDs, until the test ends.
 func useEmptyServer(t *testing.T) {
-	shared, binDir := server, filepath.Dir(server.kubectl)
-	env := &envtest.Environment{BinaryAssetsDirectory: binDir, ControlPlaneStartTimeout: 2 * time.Minute}
-	t.Cleanup(func() { server, _ = shared, env.Stop() })
-	mustSucceed(t, startServer(env, binDir))
-	t.Cleanup(func() { _ = os.Remove(server.kubeconfig) })
+	shared := server
+	t.Cleanup(func() { server = shared })
+	mustSucceed(t, useServer(apiserver.StartForTest(t, apiserver.Options{WithoutCRDs: true}), t.TempDir()))
 }
 
 func startControllerManager(t *testing.T) {
-	cmd := exec.CommandContext(t.Context(), filepath.Join(filepath.Dir(server.kubectl), "kube-controller-manager"),
+	cmd := exec.CommandContext(t.Context(), apiserver.Program(t, "kube-controller-manager"),
 		"--kubeconfig="+server.kubeconfig, "--controllers=garbage-collector-controller,namespace-controller", "--leader-elect=false", "--secure-port=0")
 	mustSucceed(t, cmd.Start())
 	t.Cleanup(func() { _ = cmd.Wait() })

@@ -14,12 +14,13 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/apiserver"
 )
 
 // kubectl runs the real kubectl, and returns its combined output and whether it succeeded.
 func kubectl(t *testing.T, stdin string, args ...string) (string, bool) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), server.kubectl, append([]string{"--kubeconfig", server.kubeconfig}, args...)...)
+	cmd := exec.CommandContext(t.Context(), apiserver.Program(t, "kubectl"), append([]string{"--kubeconfig", server.kubeconfig}, args...)...)
 	cmd.Stdin = strings.NewReader(stdin)
 	var out bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &out

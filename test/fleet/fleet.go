@@ -3,27 +3,21 @@ package fleet
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net"
-	"os"
-	"path/filepath"
 	"sync"
 	"time"
 
 	"github.com/go-logr/logr"
 	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/runtime"
-	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/apiserver"
 )
 
 const (
@@ -38,7 +32,7 @@ type Fleet struct {
 	Client client.Client
 
 	logf           func(format string, args ...any)
-	env            *envtest.Environment
+	env            *apiserver.Server
 	operatorConfig *rest.Config
 	// network reserves the /16 loopback network of the members against other processes.
 	network net.Listener
@@ -53,7 +47,7 @@ type Fleet struct {
 }
 
 // Start starts a fleet without clusters and operators. root is the repository's directory, and logf receives progress
-// messages. The Kubernetes programs come from $KUBEBUILDER_ASSETS or `make kubernetes-programs`.
+// messages.
 func Start(ctx context.Context, root string, logf func(format string, args ...any)) (_ *Fleet, err error) {
 	log.SetLogger(logr.Discard())
 	f := &Fleet{logf: logf, clusters: map[client.ObjectKey]*Cluster{}, operators: map[*Operator]bool{}}
@@ -66,9 +60,14 @@ func Start(ctx context.Context, root string, logf func(format string, args ...an
 			f.Stop()
 		}
 	}()
-	if err := f.startAPIServer(root); err != nil {
-		return nil, fmt.Errorf("start a kube-apiserver: %w", err)
+	f.env, err = apiserver.Start(apiserver.Options{Flags: map[string]string{
+		"service-cluster-ip-range":  "10.0.0.0/16",
+		"disable-admission-plugins": "ServiceAccount,TaintNodesByCondition,LimitRanger,ResourceQuota",
+	}})
+	if err != nil {
+		return nil, err
 	}
+	f.Client = f.env.Client
 	if err := f.authorizeOperators(ctx, root); err != nil {
 		return nil, fmt.Errorf("authorize the operator: %w", err)
 	}
@@ -94,29 +93,6 @@ func reserveNetwork() (listener net.Listener, err error) {
 	return nil, fmt.Errorf("reserve a loopback network: %w", err)
 }
 
-func (f *Fleet) startAPIServer(root string) error {
-	f.env = &envtest.Environment{
-		BinaryAssetsDirectory: cmp.Or(os.Getenv("KUBEBUILDER_ASSETS"), filepath.Join(root, ".embedded", "bin")),
-		CRDDirectoryPaths:     []string{filepath.Join(root, "config", "crd", "bases")}, ErrorIfCRDPathMissing: true,
-		CRDInstallOptions:  envtest.CRDInstallOptions{MaxTime: time.Minute},
-		UseExistingCluster: new(false), ControlPlaneStartTimeout: 2 * time.Minute,
-	}
-	f.env.ControlPlane.GetAPIServer().Configure().
-		Set("service-cluster-ip-range", "10.0.0.0/16").
-		Set("disable-admission-plugins", "ServiceAccount,TaintNodesByCondition,LimitRanger,ResourceQuota")
-	config, err := f.env.Start()
-	if err != nil {
-		return err
-	}
-	config.QPS = -1
-	scheme := runtime.NewScheme()
-	if err := errors.Join(clientgoscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
-		return err
-	}
-	f.Client, err = client.New(config, client.Options{Scheme: scheme})
-	return err
-}
-
 // Stop ends all operators, members and the API server.
 func (f *Fleet) Stop() {
 	for _, o := range f.listOperators() {
@@ -131,7 +107,9 @@ func (f *Fleet) Stop() {
 		}
 		c.mu.Unlock()
 	}
-	_ = f.env.Stop()
+	if f.env != nil {
+		_ = f.env.Stop()
+	}
 	_ = f.network.Close()
 }
 

@@ -4,34 +4,27 @@ package page
 
 import (
 	"bytes"
-	"cmp"
 	"os"
-	"path/filepath"
 	"testing"
-	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
+	"github.com/quorate/quorate/test/apiserver"
 	"github.com/quorate/quorate/test/realetcd"
 )
 
 // saveAPIServerSnapshot stores objects through a real API server, takes a snapshot of its etcd, and stops both.
 func saveAPIServerSnapshot(t *testing.T) (path string, content []byte) {
-	binDir := cmp.Or(os.Getenv("KUBEBUILDER_ASSETS"), filepath.Join("..", "..", ".embedded", "bin"))
-	env := &envtest.Environment{BinaryAssetsDirectory: binDir, ControlPlaneStartTimeout: 2 * time.Minute}
-	config, err := env.Start()
+	server, err := apiserver.Start(apiserver.Options{WithoutCRDs: true})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = env.Stop() }()
-	api, err := client.New(config, client.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	defer func() { _ = server.Stop() }()
+
+	api := server.Client
 	meta, web := metav1.ObjectMeta{Namespace: "default", Name: "database"}, newDeployment("web", "nginx:1.28")
 	for _, o := range []client.Object{web, &corev1.Event{ObjectMeta: meta}, &corev1.Secret{ObjectMeta: meta, StringData: map[string]string{"pin": "horse"}}} {
 		if err := api.Create(t.Context(), o); err != nil {
@@ -42,7 +35,7 @@ func saveAPIServerSnapshot(t *testing.T) (path string, content []byte) {
 	if err := api.Update(t.Context(), web); err != nil {
 		t.Fatal(err)
 	}
-	return realetcd.SaveSnapshot(t, newEtcdClient(t, []*realetcd.Member{{ClientURL: env.ControlPlane.Etcd.URL.String()}}))
+	return realetcd.SaveSnapshot(t, newEtcdClient(t, []*realetcd.Member{{ClientURL: server.ControlPlane.Etcd.URL.String()}}))
 }
 
 // TestOpenSnapshot verifies that the snapshot of an API server's etcd can be browsed without Kubernetes, and stays unchanged.

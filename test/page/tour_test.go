@@ -3,20 +3,16 @@
 package page
 
 import (
-	"cmp"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
-	"time"
-
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/quorate/quorate/internal/explorer"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
+	"github.com/quorate/quorate/test/apiserver"
 	"github.com/quorate/quorate/test/chromium"
 )
 
@@ -32,7 +28,7 @@ func TestDocsTour(t *testing.T) {
 		explorer.ResolvedTarget{Connect: a.connect, Target: explorer.Target{ID: "demo", Title: "demo"}, WAL: a.logs})
 	b.EmulateDisplay("light", 1000, 640)
 	runKubectl := func(input string, args ...string) {
-		cmd := exec.CommandContext(t.Context(), tourProgram("kubectl"), append(args, "--kubeconfig", kubeconfig, "--cache-dir", t.TempDir())...)
+		cmd := exec.CommandContext(t.Context(), apiserver.Program(t, "kubectl"), append(args, "--kubeconfig", kubeconfig, "--cache-dir", t.TempDir())...)
 		cmd.Stdin = strings.NewReader(input)
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
@@ -78,22 +74,11 @@ func TestDocsTour(t *testing.T) {
 	}
 }
 
-func tourProgram(name string) string {
-	return filepath.Join(cmp.Or(os.Getenv("KUBEBUILDER_ASSETS"), filepath.Join("..", "..", ".embedded", "bin")), name)
-}
-
 // startTourKubernetes runs a control plane on the etcd at host, and returns the path of its kubeconfig.
 func startTourKubernetes(t *testing.T, host string) string {
-	server := &envtest.APIServer{Path: tourProgram("kube-apiserver"), EtcdURL: &url.URL{Scheme: "http", Host: host + ":2379"}, StartTimeout: 2 * time.Minute}
-	plugintest.Must(t, server.Start())
-	t.Cleanup(func() { _ = server.Stop() })
-	user, err := (&envtest.ControlPlane{APIServer: server}).AddUser(envtest.User{Name: "admin", Groups: []string{"system:masters"}}, nil)
-	plugintest.Must(t, err)
-	content, err := user.KubeConfig()
-	plugintest.Must(t, err)
-	kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
-	plugintest.Must(t, os.WriteFile(kubeconfig, content, 0o600))
-	runUntilCleanup(t, tourProgram("kube-controller-manager"), "--kubeconfig", kubeconfig, "--leader-elect=false", "--secure-port=0",
+	server := apiserver.StartForTest(t, apiserver.Options{WithoutCRDs: true, Flags: map[string]string{"etcd-servers": "http://" + host + ":2379"}})
+	kubeconfig := server.WriteKubeconfig(t, "admin", "system:masters")
+	runUntilCleanup(t, apiserver.Program(t, "kube-controller-manager"), "--kubeconfig", kubeconfig, "--leader-elect=false", "--secure-port=0",
 		"--controllers=deployment,replicaset,serviceaccount")
 	return kubeconfig
 }

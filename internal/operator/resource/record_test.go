@@ -9,22 +9,17 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/apiserver"
 )
 
 // TestRecord writes the built objects to testdata/live as a real API server stores them.
-// Run it with KUBEBUILDER_ASSETS set whenever the builders change:
+// Run it whenever the builders change:
 //
 //	go test -tags record -run TestRecord ./internal/operator/resource
 func TestRecord(t *testing.T) {
-	env := &envtest.Environment{}
-	config, err := env.Start()
-	must(t, err)
-	defer func() { _ = env.Stop() }()
-	server, err := client.New(config, client.Options{})
-	must(t, err)
+	server := apiserver.StartForTest(t, apiserver.Options{WithoutCRDs: true}).Client
 	for name, in := range goldenCases() {
 		in.Cluster.Namespace = "live-" + name
 		namespace := &corev1.Namespace{Name: in.Cluster.Namespace}

@@ -15,7 +15,6 @@ import (
 	authorizationv1 "k8s.io/api/authorization/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 )
 
 // apiGroupByResource holds the API groups of the resources outside the core group.
@@ -71,24 +70,7 @@ func createUserForCommand(t *testing.T, namespace, command string) string {
 			waitForPermission(t, name, namespace, rule, verb)
 		}
 	}
-	return writeKubeconfig(t, envtest.User{Name: name})
-}
-
-func writeKubeconfig(t *testing.T, identity envtest.User) string {
-	t.Helper()
-	user, err := server.env.AddUser(identity, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	text, err := user.KubeConfig()
-	if err != nil {
-		t.Fatal(err)
-	}
-	file := filepath.Join(t.TempDir(), "kubeconfig")
-	if err := os.WriteFile(file, text, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return file
+	return server.env.WriteKubeconfig(t, name)
 }
 
 // waitForPermission waits until a rule takes effect, because the authorizer learns about Roles asynchronously.

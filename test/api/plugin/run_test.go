@@ -17,7 +17,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin"
@@ -38,7 +37,7 @@ func (c *cluster) newUserFor(command string) *pluginUser {
 // newAdmin returns a user with all permissions, whose port-forwards therefore use WebSocket instead of SPDY.
 func (c *cluster) newAdmin() *pluginUser {
 	c.t.Helper()
-	return &pluginUser{c.t, writeKubeconfig(c.t, envtest.User{Name: "admin", Groups: []string{"system:masters"}}), c.namespace}
+	return &pluginUser{c.t, server.env.WriteKubeconfig(c.t, "admin", "system:masters"), c.namespace}
 }
 
 func (u *pluginUser) withConnectionFlags(args []string) []string {
