@@ -3,6 +3,7 @@
 package controllers
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -134,11 +135,23 @@ func waitingReport(name etcd.MemberName, volume string) memberapi.Report {
 	return memberapi.Report{Member: name, State: memberapi.StateWaiting, Binary: "3.7.3", Volume: memberapi.Volume{ID: volume, Contents: memberapi.ContentsEmpty}}
 }
 
-// addPod creates the pod of ordinal n as the StatefulSet controller would, and starts its agent.
+// ensureNode returns the name of the Node for the pods of ordinal n. The Node exists until the test ends, because the
+// operator deletes a silent pod whose Node is missing.
+func (f *clusterFixture) ensureNode(n int) string {
+	f.t.Helper()
+	node := &corev1.Node{Name: fmt.Sprintf("node-%s-%d", f.cluster.Namespace, n)}
+	if err := apiServer.Create(f.t.Context(), node); client.IgnoreAlreadyExists(err) != nil {
+		f.t.Fatal(err)
+	}
+	f.t.Cleanup(func() { _ = apiServer.Delete(context.Background(), node) }) // All tests share the list of Nodes.
+	return node.Name
+}
+
+// addPod creates the pod of ordinal n on its Node, as the StatefulSet controller would, and starts its agent.
 func (f *clusterFixture) addPod(n int, report memberapi.Report) *corev1.Pod {
 	f.t.Helper()
 	pod := newMemberPod(f.t, f.cluster, n)
-	pod.Spec.NodeName = fmt.Sprintf("node-%s-%d", f.cluster.Namespace, n)
+	pod.Spec.NodeName = f.ensureNode(n)
 	create(f.t, pod)
 	a := startFakeAgent(f.t, f.cluster.Namespace, report)
 	f.agents = append(f.agents, a)
@@ -180,6 +193,12 @@ func (f *clusterFixture) getPVC(n int) *corev1.PersistentVolumeClaim {
 func (f *clusterFixture) getPod(n int) *corev1.Pod {
 	f.t.Helper()
 	return getAs[corev1.Pod](f.t, keyIn(f.cluster, string(f.memberName(n))))
+}
+
+// getNode returns the Node of the pod of ordinal n.
+func (f *clusterFixture) getNode(n int) *corev1.Node {
+	f.t.Helper()
+	return getAs[corev1.Node](f.t, client.ObjectKey{Name: f.getPod(n).Spec.NodeName})
 }
 
 // observeCluster reads and observes the cluster as a reconcile does.

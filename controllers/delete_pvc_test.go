@@ -116,11 +116,9 @@ func (f *clusterFixture) recreate(o client.Object) {
 func TestForceDeletePod(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 1, nil)
-	node := &corev1.Node{Name: f.getPod(0).Spec.NodeName}
-	create(t, node)
 	f.wantRejected(action.ForceDeletePod{Name: "demo-0"}, "exists")
 	f.wantNotDeleted(0)
-	remove(t, node)
+	remove(t, f.getNode(0))
 	f.mustRunAction(action.ForceDeletePod{Name: "demo-0"})
 	wantNotFound[corev1.Pod](t, keyIn(f.cluster, "demo-0"))
 	f.mustRunAction(action.ForceDeletePod{Name: "demo-0"})

@@ -304,9 +304,6 @@ func TestTimeoutIsConfirmed(t *testing.T) {
 	}
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
-	node := &corev1.Node{Name: f.getPod(2).Spec.NodeName}
-	create(t, node) // The operator deletes a silent pod whose node does not exist.
-	defer remove(t, node)
 	setDelay := func(delay time.Duration, agents ...*fakeAgent) {
 		for _, a := range agents {
 			a.delay.Store(int64(delay))

@@ -10,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/status/invariant"
@@ -21,9 +20,6 @@ import (
 func TestAdviceWaitsUntilOutageLasts(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
-	for n := range 3 { // A silent pod without a Node would be deleted.
-		create(t, &corev1.Node{Name: f.getPod(n).Spec.NodeName})
-	}
 	wantAdvice := func(advice string, want bool) {
 		t.Helper()
 		status := f.settle(t, f.cluster).Status
@@ -68,7 +64,7 @@ func TestAdviceWaitsUntilOutageLasts(t *testing.T) {
 	pvc := f.getPVC(1)
 	pvc.Status.Phase = corev1.ClaimBound
 	updateStatus(t, pvc)
-	node := getAs[corev1.Node](t, client.ObjectKey{Name: f.getPod(1).Spec.NodeName})
+	node := f.getNode(1)
 	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionUnknown}}
 	updateStatus(t, node)
 	f.wantRestoreCondition(preview, "DryRun", "only once you delete its Node")

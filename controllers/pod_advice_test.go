@@ -84,10 +84,9 @@ func newStoppedMember(t *testing.T, podTemplate string) *simulator {
 	return s
 }
 
-// setPodStatus also creates the pod's node, because the operator deletes the pods of a node that is gone.
+// setPodStatus gives the only pod this status, in which it is not Ready.
 func (s *simulator) setPodStatus(status corev1.PodStatus) {
 	pod := s.getPod(0)
-	create(s.t, &corev1.Node{Name: pod.Spec.NodeName})
 	pod.Status = status
 	pod.Status.Conditions = append([]corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse}}, status.Conditions...)
 	updateStatus(s.t, pod)

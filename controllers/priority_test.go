@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/fair"
 )
 
-// TestPriorities follows a cluster that loses two of five members, and stays so.
+// TestPriorities follows a cluster that loses two of five members with their Nodes, and stays so.
 func TestPriorities(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 5, nil)
@@ -49,6 +49,7 @@ func TestPriorities(t *testing.T) {
 		pod := f.getPod(n)
 		pod.Status = corev1.PodStatus{Phase: corev1.PodPending, StartTime: new(metav1.Now()), QOSClass: pod.Status.QOSClass}
 		updateStatus(t, pod)
+		remove(t, f.getNode(n))
 	}
 	wantAtStartup(fair.PriorityRoutine)
 	wantRequeue(fair.PriorityRoutine, steadyPollInterval)

@@ -72,7 +72,6 @@ func TestIgnoredNodeSharing(t *testing.T) {
 	f := newClusterFixture(t, 3, withForeignSelector)
 	f.agents[2].stop()
 	pod, pvc := f.getPod(2), f.getPVC(2)
-	create(t, &corev1.Node{Name: pod.Spec.NodeName}) // The operator deletes a silent pod whose node does not exist.
 	pvc.Status.Phase = corev1.ClaimBound
 	updateStatus(t, pvc)
 	pod.Status = corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{{
