@@ -69,7 +69,6 @@ func TestReplacementUnderDenial(t *testing.T) {
 			t.Parallel()
 			s := newSimulator(newClusterFixture(t, 3, nil))
 			s.Observer.Renderer.CanResizePods = true
-			s.onJoin = func(authorize func()) error { authorize(); return nil }
 			s.requireTeamLabel(tc.resource, admissionv1.OperationAll)
 			before := s.getPod(0)
 			s.updateCluster(tc.change)

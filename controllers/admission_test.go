@@ -222,7 +222,7 @@ func TestRolloutUnderAdmission(t *testing.T) {
 	if image := f.getStatefulSet().Spec.Template.Spec.Containers[0].Image; image != "member:3.7.4" {
 		t.Errorf("without the policy, the template has the image %s", image)
 	}
-	f.agents[1].updateReport(func(r *memberapi.Report) { r.Binary = "3.7.4" })
+	f.agents[1].UpdateReport(func(r *memberapi.Report) { r.Binary = "3.7.4" })
 	f.wantSteady()
 }
 
@@ -237,7 +237,6 @@ func TestReplacementUnderAdmission(t *testing.T) {
 		t.Run(string(want), func(t *testing.T) {
 			t.Parallel()
 			s := newSimulator(newClusterFixture(t, 3, func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.StorageClassName = new("asked") }))
-			s.onJoin = func(authorize func()) error { authorize(); return nil }
 			installMutation(t, s.cluster, "statefulsets", patch)
 			installMutation(t, s.cluster, "persistentvolumeclaims", onCreate(setField("/spec/storageClassName", "given")))
 			update(t, s.getStatefulSet())
@@ -341,7 +340,7 @@ func TestWaitWithoutProgress(t *testing.T) {
 		wantCondition(t, f.settle(t, f.cluster).Status.Conditions, v1alpha1.ConditionStalled, status, string(want), substrings...)
 	}
 	applyUpTo := func(n int, index uint64) {
-		f.agents[n].updateReport(func(r *memberapi.Report) { r.Etcd.Index, r.Etcd.AppliedIndex, r.Etcd.Ready = index, index, n != 2 })
+		f.agents[n].UpdateReport(func(r *memberapi.Report) { r.Etcd.Index, r.Etcd.AppliedIndex, r.Etcd.Ready = index, index, n != 2 })
 	}
 	intent := f.cluster.Status.Record.Intent.Number
 	applyUpTo(0, 9000)
@@ -352,7 +351,7 @@ func TestWaitWithoutProgress(t *testing.T) {
 	after(4*time.Minute, metav1.ConditionFalse, reason.MemberNotReady)
 	applyUpTo(0, 9500) // The writes of clients are no progress.
 	after(2*time.Minute, metav1.ConditionTrue, reason.NoProgress, "Waiting for demo-2")
-	f.agents[0].updateReport(func(r *memberapi.Report) { r.Etcd.DBSize, r.Etcd.DBSizeInUse = 1<<30, 1<<30 })
+	f.agents[0].UpdateReport(func(r *memberapi.Report) { r.Etcd.DBSize, r.Etcd.DBSizeInUse = 1<<30, 1<<30 })
 	after(0, metav1.ConditionFalse, reason.MemberNotReady) // A large database gets more time.
 	after(5*time.Minute, metav1.ConditionTrue, reason.NoProgress)
 	f.testOperator = f.newOperatorReplica()
@@ -367,7 +366,7 @@ func TestWaitWithoutProgress(t *testing.T) {
 	after(2*time.Hour, metav1.ConditionFalse, reason.Paused)
 	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Paused = false })
 	for _, agent := range f.agents {
-		agent.updateReport(func(r *memberapi.Report) { r.Etcd.Index, r.Etcd.AppliedIndex, r.Etcd.Ready = 9500, 9500, true })
+		agent.UpdateReport(func(r *memberapi.Report) { r.Etcd.Index, r.Etcd.AppliedIndex, r.Etcd.Ready = 9500, 9500, true })
 	}
 	showEvents.Cured(readCondition(f.settle(t, f.cluster).Status.Conditions, v1alpha1.ConditionStalled))
 }

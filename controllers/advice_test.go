@@ -113,7 +113,7 @@ func TestSecuredAdviceCures(t *testing.T) {
 				r.Etcd.Clients.Policy = memberapi.PlaintextAnonymous
 			}
 		}
-		s.agents[0].updateReport(s.onStart)
+		s.agents[0].UpdateReport(s.onStart)
 		runCommand(t, tc.cure.Reached(s.readMessage(v1alpha1.ConditionSecured)).Command())
 		s.runUntilSteady()
 		tc.cure.Cured(readCondition(getCluster(t, s.cluster).Status.Conditions, v1alpha1.ConditionSecured))
@@ -125,7 +125,7 @@ func TestAgentOnlyNamesAdvice(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
 	readCommands := func(name, text string) string {
-		f.agents[1].updateReport(func(r *memberapi.Report) {
+		f.agents[1].UpdateReport(func(r *memberapi.Report) {
 			r.State, r.Reason, r.Etcd, r.Message, r.Advice = memberapi.StateRefused, memberapi.ReasonCrashed, nil, text, name
 		})
 		m := f.readMessage(v1alpha1.ConditionReady)

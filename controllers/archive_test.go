@@ -57,7 +57,7 @@ func (s *scheduleFixture) wantArchiverAccess(want bool) {
 func (s *scheduleFixture) reportArchive(status memberapi.ArchiveStatus) {
 	s.t.Helper()
 	status.Archiver, status.UnixMilli = resource.ArchiverID(getAs[batchv1.Job](s.t, keyIn(s.cluster, "often-archive"))), s.now.UnixMilli()
-	s.agents[0].updateReport(func(r *memberapi.Report) { r.Archive = &status })
+	s.agents[0].UpdateReport(func(r *memberapi.Report) { r.Archive = &status })
 }
 
 // startArchive expects a new archiver, and exactly one backup after its first segment.

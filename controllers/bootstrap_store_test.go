@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	builders "github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/simcluster"
 )
 
 func setBootstrapStore(c *v1alpha1.EtcdCluster) {
@@ -27,7 +28,7 @@ func newBootstrapFixture(t *testing.T) *clusterFixture {
 	f := &clusterFixture{t: t, testOperator: newTestOperator("system/a"), cluster: c}
 	f.settle(t, c)
 	f.addPVC(0, nil)
-	f.addPod(0, waitingReport(f.memberName(0), "vol-demo-0"))
+	f.addPod(0, simcluster.WaitingReport(f.memberName(0), "vol-demo-0"))
 	return f
 }
 
@@ -97,7 +98,7 @@ func TestBootstrapFromStore(t *testing.T) {
 			f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap.Restore.Exclude = []string{"b1"} })
 			wantNewJob(`"exclude":["b1"]`)
 
-			f.agents[0].updateReport(setSnapshotStaged)
+			f.agents[0].UpdateReport(setSnapshotStaged)
 			finishJob(t, key, true, answer)
 			f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap.Restore.ClusterName = "old" })
 			wantNewJob(`"cluster":"old"`)

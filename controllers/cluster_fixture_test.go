@@ -4,6 +4,7 @@ package controllers
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"slices"
@@ -25,6 +26,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcdclient/fake"
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/lib/names"
+	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/act"
@@ -32,6 +34,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	builders "github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/simcluster"
 )
 
 const clusterID etcd.ClusterID = 0xc1
@@ -42,7 +45,7 @@ type clusterFixture struct {
 	*testOperator
 	cluster *v1alpha1.EtcdCluster
 	etcd    *fake.Cluster
-	agents  []*fakeAgent
+	agents  []*simcluster.Member
 }
 
 // newClusterFixture creates a Ready cluster with the given number of voters. The first voter is the leader.
@@ -86,16 +89,36 @@ func (f *clusterFixture) addRunningMembers(replicas int) {
 // newMemberPod builds the pod of ordinal n as the StatefulSet controller would.
 func newMemberPod(t *testing.T, c *v1alpha1.EtcdCluster, n int) *corev1.Pod {
 	t.Helper()
-	sts := getAs[appsv1.StatefulSet](t, client.ObjectKeyFromObject(c))
-	pod := &corev1.Pod{
-		Namespace: c.Namespace, Name: string(names.Pod(c.Name, n)), Labels: sts.Spec.Template.Labels, Annotations: sts.Spec.Template.Annotations,
-		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(sts, appsv1.SchemeGroupVersion.WithKind("StatefulSet"))},
-		Spec:            sts.Spec.Template.Spec,
+	return simcluster.NewPod(getAs[appsv1.StatefulSet](t, client.ObjectKeyFromObject(c)), n)
+}
+
+// workload returns the simulation of Kubernetes for the cluster's objects.
+func (f *clusterFixture) workload() simcluster.Workload {
+	return simcluster.Workload{Key: client.ObjectKeyFromObject(f.cluster), Client: apiServer, Cache: apiServer}
+}
+
+// syncOwners orphans the pods of a deleted StatefulSet, or lets its successor adopt them. It reports whether there is a StatefulSet.
+func (f *clusterFixture) syncOwners() bool {
+	f.t.Helper()
+	exists, err := f.workload().SyncOwners(f.t.Context())
+	if err != nil {
+		f.t.Fatal(err)
 	}
-	pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{
-		Name: sts.Spec.VolumeClaimTemplates[0].Name, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}},
-	})
-	return pod
+	return exists
+}
+
+// finishStatefulSetRecreation lets the operator create the successor of the StatefulSet that it has deleted.
+func (f *clusterFixture) finishStatefulSetRecreation() {
+	f.t.Helper()
+	if f.getStatefulSet().DeletionTimestamp == nil {
+		f.t.Fatalf("the StatefulSet was not deleted: %+v", getCluster(f.t, f.cluster).Status.Conditions)
+	}
+
+	f.syncOwners()
+	f.settle(f.t, f.cluster)
+	if !f.syncOwners() {
+		f.t.Fatalf("the StatefulSet has no successor: %+v", getCluster(f.t, f.cluster).Status.Conditions)
+	}
 }
 
 // newEtcdPool returns a pool that connects to f.etcd, which may be set later.
@@ -118,21 +141,11 @@ func (f *clusterFixture) peerURL(n int) string {
 	return names.PeerURL(f.cluster, names.Pod("demo", n))
 }
 
-// runningReport returns the agent report of a healthy member.
+// runningReport returns the agent report of a healthy member whose leader is the first member.
 func runningReport(name etcd.MemberName, id etcd.MemberID) memberapi.Report {
-	return memberapi.Report{
-		Member: name, State: memberapi.StateRunning, Binary: "3.7.3",
-		Volume: memberapi.Volume{
-			ID: "volume-of-" + id.String(), Contents: memberapi.ContentsData,
-			Authorization: &memberapi.Authorization{ClusterID: clusterID, MemberID: id, Formed: true, Timeline: timeline.Origin{}.Begin(clusterID, 0)},
-		},
-		Etcd: &memberapi.Etcd{ClusterID: clusterID, MemberID: id, Leader: 0xa0, Term: 2, Index: 10, AppliedIndex: 10, Revision: 5, Version: "3.7.0", Ready: true},
-	}
-}
-
-// waitingReport returns the report of an agent that waits on an empty volume.
-func waitingReport(name etcd.MemberName, volume string) memberapi.Report {
-	return memberapi.Report{Member: name, State: memberapi.StateWaiting, Binary: "3.7.3", Volume: memberapi.Volume{ID: volume, Contents: memberapi.ContentsEmpty}}
+	report := simcluster.WaitingReport(name, "volume-of-"+id.String())
+	simcluster.RunEtcd(&report, memberapi.Authorization{ClusterID: clusterID, MemberID: id, Formed: true, Timeline: timeline.Origin{}.Begin(clusterID, 0)}, 0xa0)
+	return report
 }
 
 // ensureNode returns the name of the Node for the pods of ordinal n. The Node exists until the test ends, because the
@@ -153,15 +166,32 @@ func (f *clusterFixture) addPod(n int, report memberapi.Report) *corev1.Pod {
 	pod := newMemberPod(f.t, f.cluster, n)
 	pod.Spec.NodeName = f.ensureNode(n)
 	create(f.t, pod)
-	a := startFakeAgent(f.t, f.cluster.Namespace, report)
-	f.agents = append(f.agents, a)
-	pod.Status = corev1.PodStatus{
-		Phase: corev1.PodRunning, PodIP: a.address, PodIPs: []corev1.PodIP{{IP: a.address}},
-		Conditions:        []corev1.PodCondition{{Type: corev1.PodReady, Status: toConditionStatus(report.State == memberapi.StateRunning)}},
-		ContainerStatuses: []corev1.ContainerStatus{{Name: builders.ContainerName, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}},
-	}
-	updateStatus(f.t, pod)
+	f.startAgent(pod, report)
 	return pod
+}
+
+// startAgent starts the agent of a new pod, and reports the pod as running. The agent reads the member Secret for each connection.
+func (f *clusterFixture) startAgent(pod *corev1.Pod, report memberapi.Report) *simcluster.Member {
+	f.t.Helper()
+	secretKey := keyIn(f.cluster, pki.MemberTLS.SecretName("demo"))
+	config := &tls.Config{GetConfigForClient: func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+		secret := &corev1.Secret{}
+		if err := apiServer.Get(hello.Context(), secretKey, secret); err != nil {
+			return nil, err
+		}
+		return simcluster.AgentPort.TLSConfig(secret.Data)
+	}}
+
+	agent := simcluster.NewMember(report)
+	if err := agent.Listen(simcluster.AgentPort, config, agent); err != nil {
+		f.t.Fatal(err)
+	}
+	f.t.Cleanup(func() { agent.Stop() })
+	f.agents = append(f.agents, agent)
+
+	pod.Status = simcluster.RunningPodStatus(agent.Address, report.State == memberapi.StateRunning)
+	updateStatus(f.t, pod)
+	return agent
 }
 
 func toConditionStatus(isTrue bool) corev1.ConditionStatus {
@@ -171,16 +201,11 @@ func toConditionStatus(isTrue bool) corev1.ConditionStatus {
 	return corev1.ConditionFalse
 }
 
-// addPVC creates the PVC of ordinal n as the StatefulSet controller would.
+// addPVC creates the PVC of ordinal n as the StatefulSet controller would. It is not bound.
 func (f *clusterFixture) addPVC(n int, annotations map[string]string) *corev1.PersistentVolumeClaim {
 	f.t.Helper()
-	sts := getAs[appsv1.StatefulSet](f.t, client.ObjectKeyFromObject(f.cluster))
-	template := sts.Spec.VolumeClaimTemplates[0]
-	pvc := &corev1.PersistentVolumeClaim{
-		Namespace: f.cluster.Namespace, Name: builders.PVCName(1, names.Pod("demo", n)), Labels: template.Labels,
-		Annotations: labels.Merge(template.Annotations, annotations),
-		Spec:        template.Spec,
-	}
+	pvc := simcluster.NewPVC(f.getStatefulSet(), n)
+	pvc.Annotations = labels.Merge(pvc.Annotations, annotations)
 	create(f.t, pvc)
 	return pvc
 }

@@ -61,7 +61,7 @@ func TestStaleObservationChangesNothing(t *testing.T) {
 	if calls := f.etcd.Calls(); len(calls) != callsBefore {
 		t.Errorf("unexpected etcd calls: %v", calls)
 	}
-	if joins := f.agents[3].joinRequests(); len(joins) != 0 {
+	if joins := f.agents[3].JoinRequests(); len(joins) != 0 {
 		t.Errorf("the agent received the join requests %+v", joins)
 	}
 }

@@ -91,9 +91,9 @@ func TestNoActionIsNotConfirmed(t *testing.T) {
 	f := newClusterFixture(t, 3, nil)
 	f.Observer = f.Observer.WithExtendedTimeout() // A timeout would cause a second observation.
 	f.Observer.Live = failingReader{apiServer}
-	f.agents[0].requests.Store(0)
+	f.agents[0].Requests.Store(0)
 	f.reconcile(t, f.cluster)
-	if n := f.agents[0].requests.Load(); n != 1 {
+	if n := f.agents[0].Requests.Load(); n != 1 {
 		t.Errorf("got %d observations, want 1", n)
 	}
 }

@@ -21,7 +21,7 @@ var lateFinding = &memberapi.Finding{Kind: memberapi.FindingBehind, Witness: mem
 // setFinding puts a finding on all volumes, or removes it.
 func (f *clusterFixture) setFinding(finding *memberapi.Finding) {
 	for _, agent := range f.agents {
-		agent.updateReport(func(r *memberapi.Report) {
+		agent.UpdateReport(func(r *memberapi.Report) {
 			r.Volume.Provenance = &memberapi.Provenance{HasStore: true, Finding: finding}
 		})
 	}
@@ -73,7 +73,7 @@ func TestFindingOutlastsPods(t *testing.T) {
 	f.setFinding(lateFinding)
 	f.wantDataCheck(v1alpha1.DataCheckFailed)
 
-	stopped := f.agents[0].stop()
+	stopped := f.agents[0].Stop()
 	f.etcd.SetDown(stopped.Etcd.MemberID, true)
 	f.wantDataCheck(v1alpha1.DataCheckFailed)
 }
@@ -108,7 +108,7 @@ func TestBackupAwaitsColdStart(t *testing.T) {
 	create(t, s.backup)
 	s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "ClusterNotReady", "once its data is checked")
 
-	f.agents[0].updateReport(func(r *memberapi.Report) { r.Etcd.ColdStart.Admitted, r.Etcd.Ready = true, true })
+	f.agents[0].UpdateReport(func(r *memberapi.Report) { r.Etcd.ColdStart.Admitted, r.Etcd.Ready = true, true })
 	f.wantDataCheck(v1alpha1.DataCheckStoreSilent)
 	s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
 
@@ -126,7 +126,7 @@ func TestArchiveIsKeptUntilChecked(t *testing.T) {
 	t.Parallel()
 	s := newArchiveFixture(t)
 	s.startArchive()
-	s.agents[0].updateReport(func(r *memberapi.Report) {
+	s.agents[0].UpdateReport(func(r *memberapi.Report) {
 		r.Volume.Provenance = &memberapi.Provenance{HasStore: true}
 		r.Etcd.ColdStart = &memberapi.ColdStart{ID: "first", Revision: r.Etcd.Revision, Admitted: true, UnixMilli: s.now.UnixMilli()}
 	})

@@ -50,11 +50,11 @@ func TestPVCOfListedMemberIsKept(t *testing.T) {
 	f.annotatePVC(2, v1alpha1.AnnotationFormed, "c2")
 	f.wantRejected(deletion, "belongs to cluster c2")
 	f.annotatePVC(2, v1alpha1.AnnotationFormed, clusterID.String())
-	f.agents[2].updateReport(func(r *memberapi.Report) { r.Volume.Authorization.MemberID = 0xa0 })
+	f.agents[2].UpdateReport(func(r *memberapi.Report) { r.Volume.Authorization.MemberID = 0xa0 })
 	f.wantRejected(deletion, "holds a0, which the member list still shows")
 	f.wantNotDeleted(2)
 
-	f.agents[2].updateReport(func(r *memberapi.Report) { r.Volume.Authorization.MemberID = 0xa2 })
+	f.agents[2].UpdateReport(func(r *memberapi.Report) { r.Volume.Authorization.MemberID = 0xa2 })
 	f.mustRunAction(deletion)
 	if f.getPVC(2).DeletionTimestamp == nil || f.getPod(2).DeletionTimestamp == nil {
 		t.Error("the PVC or the pod was not deleted")
@@ -144,11 +144,11 @@ func TestDeleteOnlyEmptyPVCs(t *testing.T) {
 	}
 	pvc.Annotations = nil
 	update(t, pvc)
-	f.agents[3].updateReport(func(r *memberapi.Report) { r.Volume.Contents = memberapi.ContentsData })
+	f.agents[3].UpdateReport(func(r *memberapi.Report) { r.Volume.Contents = memberapi.ContentsData })
 	f.wantRejected(deletion, "does not wait on the empty volume")
 	f.wantNotDeleted(3)
 
-	f.agents[3].updateReport(func(r *memberapi.Report) { r.Volume.Contents = memberapi.ContentsEmpty })
+	f.agents[3].UpdateReport(func(r *memberapi.Report) { r.Volume.Contents = memberapi.ContentsEmpty })
 	f.mustRunAction(deletion)
 	for _, o := range []client.Object{pvc, &corev1.Pod{Namespace: f.cluster.Namespace, Name: "demo-3"}} {
 		if err := apiServer.Get(t.Context(), client.ObjectKeyFromObject(o), o); err == nil && o.GetDeletionTimestamp() == nil {

@@ -79,14 +79,14 @@ func (f *usersFixture) startEtcd() etcd.ClusterID {
 		f.must(nil, os.WriteFile(filepath.Join(dir, name), content, 0o600))
 	}
 	f.server = realetcd.New(f.t, "demo-0")
-	f.server.ClientURL = "https://" + f.agents[0].address + ":2379"
+	f.server.ClientURL = "https://" + f.agents[0].Address + ":2379"
 	f.server.TLS = transport.TLSInfo{CertFile: dir + "/server.crt", KeyFile: dir + "/server.key", TrustedCAFile: dir + "/client-ca.crt", ClientCertAuth: true}
 	f.server.Start(f.t, dir, "new", "demo-0="+f.server.PeerURL)
 	config, err := pki.EtcdTLS(f.secret("demo-operator-tls").Data)
 	f.must(nil, err)
 	f.root = f.dial(config, nil)
 	id := etcd.ClusterID(f.server.Server.Cluster().ID())
-	f.agents[0].updateReport(func(r *memberapi.Report) {
+	f.agents[0].UpdateReport(func(r *memberapi.Report) {
 		r.Etcd.ClusterID, r.Volume.Authorization.ClusterID, r.Volume.Authorization.Timeline = id, id, timeline.Origin{}.Begin(id, 0)
 	})
 	return id
@@ -156,7 +156,7 @@ func (f *usersFixture) syncUsers() time.Duration {
 	f.t.Helper()
 	for {
 		store := f.server.Server.AuthStore()
-		f.agents[0].updateReport(func(r *memberapi.Report) {
+		f.agents[0].UpdateReport(func(r *memberapi.Report) {
 			r.Etcd.Auth = etcd.AuthVersion{Enabled: store.IsAuthEnabled(), Revision: store.Revision()}
 		})
 		result, err := f.users.Reconcile(f.t.Context(), requestFor(f.cluster))

@@ -17,11 +17,9 @@ func TestFullStopIsAnnounced(t *testing.T) {
 	wantAnnounced := func(f *clusterFixture, want bool) {
 		t.Helper()
 		for _, a := range f.agents {
-			a.mu.Lock()
-			if n := len(a.fullStops); n == 0 || (a.fullStops[n-1].ValidForMillis > 0) != want {
-				t.Errorf("%s got %+v, want a valid announcement: %t", a.report.Member, a.fullStops, want)
+			if got := a.FullStopRequests(); len(got) == 0 || (got[len(got)-1].ValidForMillis > 0) != want {
+				t.Errorf("%s got %+v, want a valid announcement: %t", a.Report().Member, got, want)
 			}
-			a.mu.Unlock()
 		}
 	}
 	f := newClusterFixture(t, 3, nil)

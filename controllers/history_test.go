@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/test/simcluster"
 )
 
 // TestRewindIsRecorded verifies that client writes cause no writes to Kubernetes, and that a rewind which was visible
@@ -19,9 +20,9 @@ import (
 func TestRewindIsRecorded(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
-	moveTo := func(index uint64, agents []*fakeAgent) {
+	moveTo := func(index uint64, agents []*simcluster.Member) {
 		for _, a := range agents {
-			a.updateReport(func(r *memberapi.Report) {
+			a.UpdateReport(func(r *memberapi.Report) {
 				r.Etcd.Position = &memberapi.Position{Term: 2, TermStart: 4, Index: index, Revision: int64(index), Joined: true}
 			})
 		}

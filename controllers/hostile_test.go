@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/test/hostile"
+	"github.com/quorate/quorate/test/simcluster"
 )
 
 // TestHostilePod verifies that malicious responses from a pod with valid member certificates do no harm. Each
@@ -30,7 +31,7 @@ func TestHostilePod(t *testing.T) {
 		}
 	}
 	address := fmt.Sprintf("127.12.%d.%d", os.Getpid()/250%250, 1+os.Getpid()%250) // unique for each process, because test runs may overlap
-	pod := f.addPod(0, waitingReport("demo-0", "v"))
+	pod := f.addPod(0, simcluster.WaitingReport("demo-0", "v"))
 	pod.Status.PodIP, pod.Status.PodIPs = address, []corev1.PodIP{{IP: address}}
 	updateStatus(t, pod)
 	go func() { t.Error(hostile.RunPod(dir, address, "demo-0")) }() // The call returns only on failure.

@@ -24,6 +24,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient/fake"
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/test/simcluster"
 )
 
 // countingQueue counts the requests of a trigger.
@@ -61,7 +62,7 @@ func (f *clusterFixture) wantConnections(toEachAgent int32) {
 	f.t.Helper()
 	eventually(f.t, 10*time.Second, func() error {
 		for n, a := range f.agents {
-			if got := a.connections.Load(); got != toEachAgent {
+			if got := a.Connections.Load(); got != toEachAgent {
 				return fmt.Errorf("agent %d has %d connections, want %d", n, got, toEachAgent)
 			}
 		}
@@ -85,7 +86,7 @@ func TestIdleClusterKeepsNothing(t *testing.T) {
 	getAs[corev1.Secret](t, keyIn(f.cluster, "demo-client-tls"))
 
 	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Paused = true })
-	f.agents[2].updateReport(func(r *memberapi.Report) { r.Etcd.Ready = false })
+	f.agents[2].UpdateReport(func(r *memberapi.Report) { r.Etcd.Ready = false })
 	f.reconcile(t, f.cluster)
 	f.wantConnections(1)
 	f.clusters.connected.Add(maxConnectedClusters)
@@ -141,7 +142,7 @@ func TestIdlePoll(t *testing.T) {
 	f.IdlePollingAbove, f.Observer.KeyComparisonInterval = new(0), time.Hour
 	report := func(change func(*memberapi.Etcd)) {
 		for _, a := range f.agents {
-			a.updateReport(func(r *memberapi.Report) {
+			a.UpdateReport(func(r *memberapi.Report) {
 				r.Etcd = runningReport(r.Member, r.Etcd.MemberID).Etcd
 				r.Etcd.Quota, r.Etcd.Comparing = 1<<30, &memberapi.ComparisonStatus{}
 				r.Etcd.Position = &memberapi.Position{Term: 2, TermStart: 4, Index: 10, Revision: 5, Joined: true}
@@ -187,7 +188,7 @@ func TestIdlePoll(t *testing.T) {
 	}
 	baseline.resourceVersion = getCluster(t, f.cluster).ResourceVersion
 	kept.idle.Store(baseline)
-	if f.agents[1].stop(); !f.pollNextMinute() {
+	if f.agents[1].Stop(); !f.pollNextMinute() {
 		t.Error("a stopped agent causes no reconcile")
 	}
 }
@@ -219,7 +220,7 @@ func TestClusterOnHoldIsIdle(t *testing.T) {
 			if f.pollNextMinute() {
 				t.Error("a poll without a change causes a reconcile")
 			}
-			f.agents[2].updateReport(func(r *memberapi.Report) { r.Etcd.Ready = false })
+			f.agents[2].UpdateReport(func(r *memberapi.Report) { r.Etcd.Ready = false })
 			f.wantNextReconcile(nextActionDelay, steadyPollInterval)
 		})
 	}
@@ -292,7 +293,7 @@ func TestUsersOfIdleCluster(t *testing.T) {
 	if !f.isTriggered(f.users.trigger, func() { f.reconcile(t, f.cluster) }) {
 		t.Error("the end of the idle period starts no pass over the users")
 	}
-	f.agents[0].delay.Store(int64(1200 * time.Millisecond)) // A slow agent is no failure.
+	f.agents[0].Delay.Store(int64(1200 * time.Millisecond)) // A slow agent is no failure.
 	f.syncUsers()
 	f.wantAccess(f.secret(user.SecretName()), "a")
 }
@@ -304,16 +305,16 @@ func TestTimeoutIsConfirmed(t *testing.T) {
 	}
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
-	setDelay := func(delay time.Duration, agents ...*fakeAgent) {
+	setDelay := func(delay time.Duration, agents ...*simcluster.Member) {
 		for _, a := range agents {
-			a.delay.Store(int64(delay))
+			a.Delay.Store(int64(delay))
 		}
 	}
 	wantReported := func(description string, wantRequests int32) {
 		t.Helper()
-		f.agents[0].requests.Store(0)
+		f.agents[0].Requests.Store(0)
 		f.reconcile(t, f.cluster)
-		if quorum, requests := getCluster(t, f.cluster).Status.Quorum, f.agents[0].requests.Load(); quorum != "2/3" || requests != wantRequests {
+		if quorum, requests := getCluster(t, f.cluster).Status.Quorum, f.agents[0].Requests.Load(); quorum != "2/3" || requests != wantRequests {
 			t.Errorf("%s: quorum %s after %d observations, want 2/3 after %d", description, quorum, requests, wantRequests)
 		}
 	}

@@ -24,7 +24,7 @@ func TestDefragment(t *testing.T) {
 	f := newClusterFixture(t, 3, nil)
 	f.wantRejected(action.Defragment{Name: "demo-0", ID: 0xa0}, "demo-0 leads")
 	f.wantRejected(action.Defragment{Name: "demo-1", ID: 0xa2}, "demo-1")
-	f.agents[1].updateReport(func(r *memberapi.Report) {
+	f.agents[1].UpdateReport(func(r *memberapi.Report) {
 		e := *r.Etcd
 		e.MemberID = 0xaf
 		r.Etcd = &e
@@ -56,7 +56,7 @@ func TestCompactAndDisarm(t *testing.T) {
 // reportUsage makes all agents report a database with a quota of 100 MiB. Revision 3 divides its history.
 func (f *clusterFixture) reportUsage(liveMiB, historyMiB, compacted int64) {
 	for _, agent := range f.agents {
-		agent.updateReport(func(r *memberapi.Report) {
+		agent.UpdateReport(func(r *memberapi.Report) {
 			e := *r.Etcd
 			e.DBSize, e.DBSizeInUse = (liveMiB+historyMiB)<<20, (liveMiB+historyMiB)<<20
 			e.Quota, e.Compacted, e.Usage = 100<<20, compacted, &memberapi.Usage{

@@ -78,7 +78,7 @@ func (f *clusterFixture) finishRestart() {
 		f.t.Fatal("the member was not evicted")
 	}
 	remove(f.t, f.getPod(0), client.GracePeriodSeconds(0))
-	report := f.agents[0].stop()
+	report := f.agents[0].Stop()
 	report.AgentVersion = f.Observer.Version
 	f.addPod(0, report)
 	f.wantSteady()
@@ -88,7 +88,7 @@ func (f *clusterFixture) finishRestart() {
 func TestImageAppearsLater(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 1, nil)
-	f.agents[0].updateReport(func(r *memberapi.Report) { r.AgentVersion, r.VolumeFormat = "v0.2.0", 5 })
+	f.agents[0].UpdateReport(func(r *memberapi.Report) { r.AgentVersion, r.VolumeFormat = "v0.2.0", 5 })
 	f.wantSteady()
 	f.upgradeOperator()
 	f.wantImage(keptImage, "MemberImagePending", newImage)
@@ -141,7 +141,7 @@ func TestUnsupportedAgents(t *testing.T) {
 	f := newClusterFixture(t, 1, nil)
 	runAgent := func(version, image, wantReason string) {
 		t.Helper()
-		f.agents[0].updateReport(func(r *memberapi.Report) { r.AgentVersion = version })
+		f.agents[0].UpdateReport(func(r *memberapi.Report) { r.AgentVersion = version })
 		f.wantSteady()
 		f.wantImage(image, wantReason)
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/state"
+	"github.com/quorate/quorate/test/simcluster"
 )
 
 // TestAddLearner verifies that learners are added one at a time, and only for the observed empty volume.
@@ -39,10 +40,10 @@ func TestAddLearner(t *testing.T) {
 		"authorized": func(r *memberapi.Report) { r.Volume.Authorization = &memberapi.Authorization{} },
 		"starting":   func(r *memberapi.Report) { r.State = memberapi.StateStarting },
 	} {
-		f.agents[3].updateReport(change)
+		f.agents[3].UpdateReport(change)
 		t.Log(name)
 		f.wantRejected(addAction(3), "is not the empty one that was seen")
-		f.agents[3].updateReport(func(r *memberapi.Report) { *r = waitingReport("demo-3", "new-demo-3") })
+		f.agents[3].UpdateReport(func(r *memberapi.Report) { *r = simcluster.WaitingReport("demo-3", "new-demo-3") })
 	}
 	f.mustRunAction(addAction(3))
 	f.wantRejected(addAction(3), "already shows")
@@ -58,10 +59,10 @@ func TestJoin(t *testing.T) {
 	id := f.addLearner(3)
 	f.wantRejected(authorizeAction(f, 4, id, "new-demo-4"), "not as demo-4")
 	f.wantRejected(authorizeAction(f, 3, id, "another"), "is not the one that was seen")
-	f.agents[3].updateReport(func(r *memberapi.Report) { r.Volume.Contents = memberapi.ContentsData })
+	f.agents[3].UpdateReport(func(r *memberapi.Report) { r.Volume.Contents = memberapi.ContentsData })
 	f.wantRejected(authorizeAction(f, 3, id, "new-demo-3"), "is not empty any more")
-	f.agents[3].updateReport(func(r *memberapi.Report) { r.Volume.Contents = memberapi.ContentsEmpty })
-	f.agents[2].updateReport(func(r *memberapi.Report) { *r = waitingReport("demo-2", "emptied") })
+	f.agents[3].UpdateReport(func(r *memberapi.Report) { r.Volume.Contents = memberapi.ContentsEmpty })
+	f.agents[2].UpdateReport(func(r *memberapi.Report) { *r = simcluster.WaitingReport("demo-2", "emptied") })
 	f.wantRejected(authorizeAction(f, 2, 0xa2, "emptied"), "as a voter or as started")
 	f.mustRunAction(authorizeAction(f, 3, id, "new-demo-3"))
 	f.mustRunAction(authorizeAction(f, 3, id, "new-demo-3")) // A retry after a lost response succeeds.
@@ -118,7 +119,7 @@ func TestRemoveMember(t *testing.T) {
 	f.mustRunAction(action.RemoveMember{Name: "demo-2", ID: 0xa2})
 	f.wantRejected(action.RemoveMember{Name: "demo-2", ID: 0xa2}, "does not show a2")
 	f.mustRunAction(action.RemoveMember{Name: "demo-1", ID: 0xa1})
-	f.agents[0].updateReport(func(r *memberapi.Report) { r.Etcd.Leader = 0 })
+	f.agents[0].UpdateReport(func(r *memberapi.Report) { r.Etcd.Leader = 0 })
 	f.wantRejected(action.RemoveMember{Name: "demo-0", ID: 0xa0}, "is the last voter")
 }
 

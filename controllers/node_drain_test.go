@@ -59,7 +59,7 @@ func newDrainFixture(t *testing.T, topologyKey string) *drainFixture {
 	pvc.Status.Phase, pvc.Status.Capacity = corev1.ClaimBound, pvc.Spec.Resources.Requests
 	updateStatus(t, pvc)
 
-	f.agents[2].stop()
+	f.agents[2].Stop()
 	f.etcd.SetDown(0xa2, true)
 	if err := apiServer.Delete(t.Context(), f.getPod(2), client.GracePeriodSeconds(0)); err != nil {
 		t.Fatal(err)
@@ -69,7 +69,7 @@ func newDrainFixture(t *testing.T, topologyKey string) *drainFixture {
 	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: "False", Reason: "Unschedulable", Message: "No node fits."}}
 	updateStatus(t, pod)
 	for _, agent := range f.agents[:2] {
-		agent.updateReport(func(r *memberapi.Report) { r.Etcd.Comparing = &memberapi.ComparisonStatus{Seconds: 3600} })
+		agent.UpdateReport(func(r *memberapi.Report) { r.Etcd.Comparing = &memberapi.ComparisonStatus{Seconds: 3600} })
 	}
 	f.clock = time.Now()
 	f.restartOperator()

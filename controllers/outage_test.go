@@ -32,14 +32,14 @@ func TestAdviceWaitsUntilOutageLasts(t *testing.T) {
 	}
 	f.advanceClock(0) // This stops the clock.
 	wantAdvice("replace=", false)
-	f.agents[2].stop()
+	f.agents[2].Stop()
 	wantAdvice("replace=", false)
 	f.advanceClock(minOutageAge - time.Second)
 	wantAdvice("replace=", false)
 	f.advanceClock(time.Second)
 	wantAdvice("replace=a2", true)
 
-	f.agents[1].stop()
+	f.agents[1].Stop()
 	f.loseQuorum()
 	restore, dryRun := f.newRestore("back", v1alpha1.RestoreSourceSurvivor, clusterID.String()), f.newRestore("dry", v1alpha1.RestoreSourceSurvivor, "")
 	dryRun.Spec.DryRun = true
@@ -69,6 +69,6 @@ func TestAdviceWaitsUntilOutageLasts(t *testing.T) {
 	updateStatus(t, node)
 	f.wantRestoreCondition(preview, "DryRun", "only once you delete its Node")
 
-	f.agents[0].stop() // A dry run keeps its result until there is a new one.
+	f.agents[0].Stop() // A dry run keeps its result until there is a new one.
 	f.wantRestoreCondition(dryRun, "DryRunBlocked", "spec.lostMembers to [a1, a2]")
 }

@@ -148,10 +148,10 @@ func TestHandoverBehindNetworkPolicy(t *testing.T) {
 	f, next := newClusterFixture(t, 1, nil), newTestOperator("other/b")
 	next.Observer.Etcd, next.Observer.Renderer.OperatorNamespace = f.newEtcdPool(), "other"
 	f.updateCluster(func(c *v1alpha1.EtcdCluster) { assignTo(c, "other/b") })
-	f.agents[0].delay.Store(int64(time.Hour))
+	f.agents[0].Delay.Store(int64(time.Hour))
 	next.afterWrite = func(string, runtime.Object) error {
 		if getAs[networkingv1.NetworkPolicy](t, client.ObjectKeyFromObject(f.cluster)).Generation > 1 {
-			f.agents[0].delay.Store(0)
+			f.agents[0].Delay.Store(0)
 		}
 		if c := getCluster(t, f.cluster); !isReportedHealthy(c) {
 			t.Fatalf("the cluster is not Ready: %+v", c.Status)

@@ -52,7 +52,6 @@ func (f *clusterFixture) readActionFailure(a action.Action) message.Message {
 // runUntilSteady lets validations pass and pods start, and returns the last reason and message of Ready.
 func (s *simulator) runUntilSteady() (why, text string) {
 	s.t.Helper()
-	s.onJoin = func(authorize func()) error { authorize(); return nil }
 	for i := 0; i < 30 && why != string(reason.Steady); i++ {
 		s.advanceClock(time.Second)
 		s.settle(s.t, s.cluster)
@@ -79,7 +78,7 @@ func newStoppedMember(t *testing.T, podTemplate string) *simulator {
 	pvc := s.getPVC(0)
 	pvc.Status.Phase, pvc.Status.Capacity = corev1.ClaimBound, pvc.Spec.Resources.Requests
 	updateStatus(t, pvc)
-	s.volumes[pvc.UID] = s.agents[0].stop()
+	s.volumes[pvc.UID] = s.agents[0].Stop()
 	s.advanceClock(2 * time.Minute)
 	return s
 }
@@ -312,11 +311,11 @@ func TestActionAdviceCures(t *testing.T) {
 			s.Observer.Secrets.Forget(client.ObjectKeyFromObject(secret))
 		}},
 		{cure.Follow(t, advice.CorrectPVCAnnotation), mark, func(s *simulator) {
-			s.agents[2].updateReport(func(r *memberapi.Report) { r.Volume.Authorization = nil })
+			s.agents[2].UpdateReport(func(r *memberapi.Report) { r.Volume.Authorization = nil })
 			s.annotatePVC(2, v1alpha1.AnnotationFormed, "deadbeef")
 		}},
 		{cure.Follow(t, advice.ReplaceExchangedMember), mark, func(s *simulator) {
-			s.agents[2].updateReport(func(r *memberapi.Report) { *r = runningReport(s.memberName(2), 0xbeef) })
+			s.agents[2].UpdateReport(func(r *memberapi.Report) { *r = runningReport(s.memberName(2), 0xbeef) })
 		}},
 	} {
 		s := newSimulator(newClusterFixture(t, 3, nil))

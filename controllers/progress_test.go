@@ -18,7 +18,7 @@ import (
 func TestStuckMember(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
-	f.agents[1].updateReport(func(r *memberapi.Report) { r.Etcd.NoProgress, r.Etcd.Ready = memberapi.NotReceiving, false })
+	f.agents[1].UpdateReport(func(r *memberapi.Report) { r.Etcd.NoProgress, r.Etcd.Ready = memberapi.NotReceiving, false })
 	f.wantStalled("MemberStuck", "kubectl -n "+f.cluster.Namespace+" delete pod demo-1")
 	wantCondition(t, getCluster(t, f.cluster).Status.Conditions, v1alpha1.ConditionQuorumAvailable, metav1.ConditionTrue, "QuorumHealthy", "2/3")
 	if got := getAs[policyv1.PodDisruptionBudget](t, keyIn(f.cluster, "demo")).Spec.MinAvailable.IntValue(); got != 2 {
@@ -27,7 +27,7 @@ func TestStuckMember(t *testing.T) {
 
 	before := f.writes.Load()
 	for _, n := range []int{0, 2} {
-		f.agents[n].updateReport(func(r *memberapi.Report) {
+		f.agents[n].UpdateReport(func(r *memberapi.Report) {
 			r.Etcd.Index, r.Etcd.AppliedIndex, r.Etcd.SyncLatency = 5000, 5000, &memberapi.SyncLatency{Low: time.Millisecond, High: time.Second}
 		})
 	}
@@ -36,6 +36,6 @@ func TestStuckMember(t *testing.T) {
 		t.Errorf("%d writes to Kubernetes, and the etcd calls %v", writes, f.etcd.Calls())
 	}
 
-	f.agents[1].updateReport(func(r *memberapi.Report) { r.Etcd.NoProgress, r.Etcd.Ready = "", true })
+	f.agents[1].UpdateReport(func(r *memberapi.Report) { r.Etcd.NoProgress, r.Etcd.Ready = "", true })
 	wantCondition(t, f.settle(t, f.cluster).Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionTrue, "Steady")
 }

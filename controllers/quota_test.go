@@ -11,12 +11,9 @@ import (
 	"testing"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -76,19 +73,19 @@ func TestFullVolumeGrows(t *testing.T) {
 	t.Parallel()
 	s := newFilledCluster(t, 100, false, true)
 	var healthy memberapi.Report
-	s.agents[1].updateReport(func(r *memberapi.Report) {
+	s.agents[1].UpdateReport(func(r *memberapi.Report) {
 		healthy = *r
 		r.State, r.Reason, r.Etcd = memberapi.StateRefused, memberapi.ReasonVolumeUnusable, nil
 		r.Message, r.Advice = "The volume is full.", advice.ExpandVolumes.Name
 	})
 	s.wantAdvice(v1alpha1.ConditionReady, advice.ExpandVolumes)
-	s.agents[1].updateReport(func(r *memberapi.Report) { *r = healthy; r.Etcd.VolumeNearlyFull = true })
+	s.agents[1].UpdateReport(func(r *memberapi.Report) { *r = healthy; r.Etcd.VolumeNearlyFull = true })
 	expand := cure.Follow(t, advice.ExpandVolumes).Reached(s.readMessage(v1alpha1.ConditionReady))
 	runCommand(t, expand.Command())
 	if why, text := s.runUntilAtRest(); s.getPVC(1).Status.Capacity.Storage().String() != "2Gi" {
 		t.Fatalf("the full volume has not grown, and Ready is %s: %s", why, text)
 	}
-	s.agents[1].updateReport(func(r *memberapi.Report) { r.Etcd.VolumeNearlyFull = false })
+	s.agents[1].UpdateReport(func(r *memberapi.Report) { r.Etcd.VolumeNearlyFull = false })
 	expand.Cured(s.runUntilAtRest())
 }
 
@@ -112,7 +109,7 @@ func newFilledCluster(t *testing.T, liveMiB int64, hasAlarm, isExpandable bool) 
 		r.Etcd.Quota, _ = strconv.ParseInt(setting[1], 10, 64)
 	}
 	for _, agent := range s.agents {
-		agent.updateReport(func(r *memberapi.Report) {
+		agent.UpdateReport(func(r *memberapi.Report) {
 			s.onStart(r)
 			r.Etcd.DBSize, r.Etcd.DBSizeInUse, r.Etcd.Usage = liveMiB<<20, liveMiB<<20, &memberapi.Usage{Revision: r.Etcd.Revision, LiveBytes: liveMiB << 20}
 			if hasAlarm {
@@ -133,7 +130,7 @@ func (s *simulator) runUntilAtRest() (why, text string) {
 		writes := s.writes.Load()
 		s.advanceClock(time.Second)
 		s.reconcile(s.t, s.cluster)
-		if s.recreateStatefulSet() {
+		if hasStatefulSet := s.syncOwners(); !hasStatefulSet {
 			continue
 		}
 		s.completeRequests()
@@ -145,29 +142,6 @@ func (s *simulator) runUntilAtRest() (why, text string) {
 	return ready.Reason, ready.Message
 }
 
-// recreateStatefulSet orphans the pods of a deleted StatefulSet, and lets its successor adopt them. It reports whether there is no StatefulSet.
-func (s *simulator) recreateStatefulSet() (isAbsent bool) {
-	sts := &appsv1.StatefulSet{}
-	if err := apiServer.Get(s.t.Context(), client.ObjectKeyFromObject(s.cluster), sts); err != nil {
-		return true
-	}
-	var owners []metav1.OwnerReference
-	if isAbsent = sts.DeletionTimestamp != nil; isAbsent {
-		sts.Finalizers = nil
-		update(s.t, sts)
-	} else {
-		owners = append(owners, *metav1.NewControllerRef(sts, appsv1.SchemeGroupVersion.WithKind("StatefulSet")))
-	}
-	pods, _ := s.listPodsAndPVCs()
-	for _, pod := range pods.Items {
-		if len(pod.OwnerReferences) != len(owners) {
-			pod.OwnerReferences = owners
-			update(s.t, &pod)
-		}
-	}
-	return isAbsent
-}
-
 // completeRequests grows volumes, passes validations, allows an eviction, and clears a disarmed alarm.
 func (s *simulator) completeRequests() {
 	_, pvcs := s.listPodsAndPVCs()
@@ -175,11 +149,10 @@ func (s *simulator) completeRequests() {
 		pvc.Status.Capacity = pvc.Spec.Resources.Requests
 		updateStatus(s.t, &pvc)
 	}
-	s.passValidations()
-	s.allowDisruption()
+	s.allowRollout()
 	if slices.ContainsFunc(s.etcd.Calls(), func(call string) bool { return strings.HasPrefix(call, "DisarmNoSpace") }) {
 		for _, pod := range s.runningPods {
-			pod.agent.updateReport(func(r *memberapi.Report) { r.Etcd.NoSpace = nil })
+			pod.agent.UpdateReport(func(r *memberapi.Report) { r.Etcd.NoSpace = nil })
 		}
 	}
 }
@@ -190,7 +163,7 @@ func (s *simulator) wantQuota(quotaMiB int64, restarts int) {
 		s.t.Errorf("%d members run after %d restarts, want %d restarts", len(s.runningPods), got, restarts)
 	}
 	for _, pod := range s.runningPods {
-		pod.agent.updateReport(func(r *memberapi.Report) {
+		pod.agent.UpdateReport(func(r *memberapi.Report) {
 			if r.Etcd.Quota != quotaMiB<<20 {
 				s.t.Errorf("%s has a quota of %d MiB, want %d", r.Member, r.Etcd.Quota>>20, quotaMiB)
 			}

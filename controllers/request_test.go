@@ -49,11 +49,10 @@ func (r *requestRun) runUntil(isDone func() bool) {
 }
 
 func (r *requestRun) completeDisruptions() {
-	r.passValidations()
-	r.allowDisruption()
+	r.allowRollout()
 	pods, _ := r.listPodsAndPVCs()
 	for _, pod := range pods.Items {
-		r.runningPods[pod.UID].agent.updateReport(func(report *memberapi.Report) {
+		r.runningPods[pod.UID].agent.UpdateReport(func(report *memberapi.Report) {
 			e := report.Etcd
 			if e.Defragmenting || pod.DeletionTimestamp != nil {
 				r.disrupted = append(r.disrupted, pod.Name)
@@ -109,16 +108,10 @@ func TestRestartOutlivesStatefulSet(t *testing.T) {
 	key := client.ObjectKeyFromObject(r.cluster)
 	recreate := func() {
 		remove(t, getAs[appsv1.StatefulSet](t, key))
-		pods, _ := r.listPodsAndPVCs()
-		for i := range pods.Items {
-			pods.Items[i].OwnerReferences = nil
-			update(t, &pods.Items[i])
-		}
+		r.syncOwners()
 		r.op.reconcile(t, r.cluster)
-		owner := metav1.NewControllerRef(getAs[appsv1.StatefulSet](t, key), appsv1.SchemeGroupVersion.WithKind("StatefulSet"))
-		for _, pod := range pods.Items {
-			pod.OwnerReferences = []metav1.OwnerReference{*owner}
-			update(t, &pod)
+		if !r.syncOwners() {
+			t.Fatal("the StatefulSet is not recreated")
 		}
 	}
 	sts := getAs[appsv1.StatefulSet](t, key)
@@ -146,7 +139,7 @@ func TestMaintenanceRequests(t *testing.T) {
 	r := newRequestRun(t)
 	r.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Maintenance.Defragmentation.Policy = v1alpha1.DefragmentWhenFull })
 	for _, a := range r.agents {
-		a.updateReport(func(r *memberapi.Report) {
+		a.UpdateReport(func(r *memberapi.Report) {
 			r.Etcd.DBSize, r.Etcd.Defragmented = 8000, &memberapi.Defragmentation{Number: 4}
 		})
 	}

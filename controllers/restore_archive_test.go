@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	builders "github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/simcluster"
 )
 
 const reachedTime = "2026-01-31T12:00:00.25Z"
@@ -49,7 +50,7 @@ func TestRestoreFromArchive(t *testing.T) {
 		Backup: &v1alpha1.BackupSelector{StoreName: f.createStore(mainStore, "volume://backups").Name},
 	}}
 	for _, a := range f.agents {
-		a.updateReport(func(r *memberapi.Report) { r.Etcd.Revision = 100 })
+		a.UpdateReport(func(r *memberapi.Report) { r.Etcd.Revision = 100 })
 	}
 	create(t, r)
 	f.wantRestoreCondition(r, "VerifyingBackup", "Selecting the backup")
@@ -96,7 +97,7 @@ func TestDryRunOfSelectedState(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
 	for _, a := range f.agents {
-		a.updateReport(func(r *memberapi.Report) { r.Etcd.Revision = 100 })
+		a.UpdateReport(func(r *memberapi.Report) { r.Etcd.Revision = 100 })
 	}
 
 	r := &v1alpha1.EtcdRestore{Namespace: f.cluster.Namespace, Name: "back", Spec: v1alpha1.EtcdRestoreSpec{
@@ -184,20 +185,20 @@ func TestBootstrapFromGrowingArchive(t *testing.T) {
 	f.settle(t, c)
 	for n := range 3 {
 		f.addPVC(n, nil)
-		f.addPod(n, waitingReport(f.memberName(n), "vol-"+string(f.memberName(n))))
-		f.agents[n].updateReport(setSnapshotStaged)
+		f.addPod(n, simcluster.WaitingReport(f.memberName(n), "vol-"+string(f.memberName(n))))
+		f.agents[n].UpdateReport(setSnapshotStaged)
 	}
 	f.settle(t, c)
 	key, earlier := keyIn(c, builders.SendJobName(c)), strings.Repeat("e", 64)
 	job := getAs[batchv1.Job](t, key)
-	f.agents[0].updateReport(func(r *memberapi.Report) { r.Snapshot.SHA256 = earlier })
+	f.agents[0].UpdateReport(func(r *memberapi.Report) { r.Snapshot.SHA256 = earlier })
 	finishJob(t, key, true, mergedResult(70, earlier))
 	if b := f.settle(t, c).Status.Record.Bootstrap; b != nil {
 		t.Fatalf("a bootstrap from different snapshots was authorized: %+v", b)
 	}
 	removeJob(t, job)
 	f.settle(t, c)
-	f.agents[0].updateReport(setSnapshotStaged)
+	f.agents[0].UpdateReport(setSnapshotStaged)
 	finishJob(t, key, true, mergedResult(90, restoredSHA256))
 	for i := 0; i < 3 && getCluster(t, c).Status.Record.Bootstrap == nil; i++ {
 		f.reconcile(t, c)

@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	builders "github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/simcluster"
 )
 
 // keptFixture is a restore to a time of a cluster with one member.
@@ -68,7 +69,7 @@ func (f keptFixture) replaceMember() {
 	create(f.t, &corev1.PersistentVolumeClaim{
 		Namespace: old.Namespace, Name: builders.PVCName(2, names.Pod("demo", 0)), Labels: old.Labels, Spec: old.Spec,
 	})
-	f.addPod(0, waitingReport(f.memberName(0), "new-volume"))
+	f.addPod(0, simcluster.WaitingReport(f.memberName(0), "new-volume"))
 	f.settle(f.t, f.cluster)
 }
 
@@ -88,7 +89,7 @@ func TestRestoreMergesOnce(t *testing.T) {
 	pod := f.merge(builders.VerificationJobName("back"))
 	f.replaceMember()
 	f.wantOrder(pod)
-	f.agents[1].updateReport(func(r *memberapi.Report) {
+	f.agents[1].UpdateReport(func(r *memberapi.Report) {
 		r.Snapshot = &memberapi.Snapshot{State: memberapi.SnapshotReceiving, Size: 1000, Received: 405, BytesPerSecond: 10}
 	})
 	f.wantRestoreCondition(f.restore, "Restoring", "copies it to the members")
@@ -96,7 +97,7 @@ func TestRestoreMergesOnce(t *testing.T) {
 		t.Errorf("the cluster shows %+v, and the restore %+v", p, f.restore.Status.Progress)
 	}
 
-	f.agents[1].updateReport(setSnapshotStaged)
+	f.agents[1].UpdateReport(setSnapshotStaged)
 	f.endSender(pod, corev1.PodSucceeded, 0)
 	for i := 0; i < 3 && getCluster(t, f.cluster).Status.Record.Bootstrap == nil; i++ {
 		f.reconcile(t, f.cluster)

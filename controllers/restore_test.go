@@ -18,6 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	builders "github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/simcluster"
 )
 
 const restoredSHA256 = "5aa2565aa2565aa2565aa2565aa2565aa2565aa2565aa2565aa2565aa2565aa2"
@@ -34,7 +35,7 @@ func TestBootstrapFromBackup(t *testing.T) {
 	f.settle(t, c)
 	for n := range 3 {
 		f.addPVC(n, nil)
-		f.addPod(n, waitingReport(f.memberName(n), "vol-"+string(f.memberName(n))))
+		f.addPod(n, simcluster.WaitingReport(f.memberName(n), "vol-"+string(f.memberName(n))))
 	}
 	f.wantStalled("BackupMissing", `no EtcdBackup "nightly"`)
 
@@ -67,7 +68,7 @@ func TestBootstrapFromBackup(t *testing.T) {
 	result.Fetch.Manifest.Timeline = timeline.Origin{}.Begin(0xb1, 0)
 	for n, a := range f.agents {
 		if n > 0 {
-			a.updateReport(setSnapshotStaged)
+			a.UpdateReport(setSnapshotStaged)
 		}
 	}
 	// The Job reports success, but one volume lacks the snapshot, so the Job must run again.
@@ -83,7 +84,7 @@ func TestBootstrapFromBackup(t *testing.T) {
 	}
 	removeJob(t, job)
 	f.settle(t, c)
-	f.agents[0].updateReport(setSnapshotStaged)
+	f.agents[0].UpdateReport(setSnapshotStaged)
 	finishJob(t, key, true, result)
 	for range 3 {
 		if getCluster(t, c).Status.Record.Bootstrap == nil {
@@ -111,7 +112,7 @@ func TestRestoreFromAStoreWithAnIdentity(t *testing.T) {
 	f := &clusterFixture{t: t, testOperator: newTestOperator("system/a"), cluster: c}
 	f.settle(t, c)
 	f.addPVC(0, nil)
-	f.addPod(0, waitingReport(f.memberName(0), "vol-demo-0"))
+	f.addPod(0, simcluster.WaitingReport(f.memberName(0), "vol-demo-0"))
 	f.createStore(mainStore, bucketURL)
 	f.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.SecretName = "" })
 	f.wantStalled("SecretInvalid", `ServiceAccount "cloud" does not allow`)

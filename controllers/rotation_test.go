@@ -33,7 +33,7 @@ func (f *clusterFixture) mountSecret() {
 	}
 	trust.Loaded = trust.OnDisk
 	for _, a := range f.agents {
-		a.updateReport(func(r *memberapi.Report) { r.Trust = &trust })
+		a.UpdateReport(func(r *memberapi.Report) { r.Trust = &trust })
 	}
 }
 

@@ -22,26 +22,9 @@ import (
 func (f *clusterFixture) settleWithNewStatefulSet() *appsv1.StatefulSet {
 	f.t.Helper()
 	f.settle(f.t, f.cluster)
-	old := getAs[appsv1.StatefulSet](f.t, client.ObjectKeyFromObject(f.cluster))
-	if old.DeletionTimestamp == nil {
-		f.t.Fatalf("the StatefulSet is not recreated: %+v", getCluster(f.t, f.cluster).Status.Conditions)
-	}
-	pods := &corev1.PodList{}
-	listInto(f.t, pods, client.InNamespace(f.cluster.Namespace))
-	for i := range pods.Items {
-		pods.Items[i].OwnerReferences = nil
-		update(f.t, &pods.Items[i])
-	}
-	old.Finalizers = nil
-	update(f.t, old)
+	f.finishStatefulSetRecreation()
 	f.settle(f.t, f.cluster)
-	for n := range pods.Items {
-		pod := f.getPod(n)
-		pod.OwnerReferences = newMemberPod(f.t, f.cluster, n).OwnerReferences
-		update(f.t, pod)
-	}
-	f.settle(f.t, f.cluster)
-	return getAs[appsv1.StatefulSet](f.t, client.ObjectKeyFromObject(f.cluster))
+	return f.getStatefulSet()
 }
 
 // TestCommonMetadataChanges verifies that entries are added to and removed from existing objects without a restart.

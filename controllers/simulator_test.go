@@ -3,23 +3,22 @@
 package controllers
 
 import (
+	"errors"
 	"fmt"
-	"strconv"
 	"strings"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	builders "github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/simcluster"
 )
 
-// simulator simulates the environment of a cluster: the StatefulSet controller, the kubelets, the volumes and the members.
+// simulator takes a fixture through the simulation of package simcluster, one step at a time. It implements simcluster.Nodes.
 type simulator struct {
 	*clusterFixture
 	// volumes holds the contents of each volume as an agent report, by PVC UID.
@@ -27,14 +26,14 @@ type simulator struct {
 	// runningPods holds the agent and the PVC of each pod, by pod UID.
 	runningPods map[types.UID]simulatedPod
 	clock       time.Time
-	// onJoin intercepts the operator's join requests to agents.
-	onJoin func(authorize func()) error
+	// onJoin, if set, intercepts the operator's join requests to agents.
+	onJoin func(join func() error) error
 	// onStart, if set, adapts the report of a new pod to the settings of its template.
 	onStart func(*memberapi.Report)
 }
 
 type simulatedPod struct {
-	agent  *fakeAgent
+	agent  *simcluster.Member
 	pvcUID types.UID
 }
 
@@ -50,11 +49,10 @@ func newSimulator(f *clusterFixture) *simulator {
 func (s *simulator) step() bool {
 	s.t.Helper()
 	s.clock = s.clock.Add(time.Second)
-	sts := getAs[appsv1.StatefulSet](s.t, client.ObjectKeyFromObject(s.cluster))
-	replicas := int(*sts.Spec.Replicas)
-	changed := s.removePods(replicas)
-	changed = s.finalizePVCs() || changed
-	changed = s.startPods(replicas) || changed
+	changed, err := s.workload().SyncPods(s.t.Context(), s)
+	if err != nil {
+		s.t.Fatal(err)
+	}
 	return s.syncMembers() || changed
 }
 
@@ -66,98 +64,43 @@ func (s *simulator) listPodsAndPVCs() (pods corev1.PodList, pvcs corev1.Persiste
 	return pods, pvcs
 }
 
-func parseOrdinal(name string) int {
-	i, _ := strconv.Atoi(name[strings.LastIndex(name, "-")+1:])
-	return i
+func (s *simulator) Schedule(ordinal int) string { return s.ensureNode(ordinal) }
+
+// StartPod starts an agent on the contents of the pod's volume.
+func (s *simulator) StartPod(ordinal int, pod *corev1.Pod, pvc *corev1.PersistentVolumeClaim) {
+	report, isUsed := s.volumes[pvc.UID]
+	if !isUsed {
+		report = simcluster.WaitingReport(s.memberName(ordinal), string(pvc.UID))
+	}
+	if s.onStart != nil {
+		s.onStart(&report)
+	}
+
+	agent := s.startAgent(pod, report)
+	agent.OnJoin = func(r memberapi.JoinRequest) error {
+		join := func() error { return agent.Join(s.etcd, r) }
+		if s.onJoin == nil {
+			return join()
+		}
+		return s.onJoin(join)
+	}
+	s.runningPods[pod.UID] = simulatedPod{agent, pvc.UID}
+	s.setDown(report, false)
 }
 
-// removePods removes the pods that are terminating or beyond the replica count. Each member's state is saved on its volume.
-func (s *simulator) removePods(replicas int) (changed bool) {
-	pods, _ := s.listPodsAndPVCs()
-	for _, pod := range pods.Items {
-		if pod.DeletionTimestamp == nil && parseOrdinal(pod.Name) < replicas {
-			continue
-		}
-		if err := apiServer.Delete(s.t.Context(), &pod, client.GracePeriodSeconds(0)); client.IgnoreNotFound(err) != nil {
-			s.t.Fatal(err)
-		}
-		removed := s.runningPods[pod.UID]
-		delete(s.runningPods, pod.UID)
-		report := removed.agent.stop()
-		s.volumes[removed.pvcUID] = report
-		if a := report.Volume.Authorization; a != nil {
-			s.etcd.SetDown(a.MemberID, true)
-		}
-		changed = true
-	}
-	return changed
+// StopPod stops the pod's agent, and saves its state on the volume.
+func (s *simulator) StopPod(_ int, pod *corev1.Pod) {
+	stopped := s.runningPods[pod.UID]
+	delete(s.runningPods, pod.UID)
+	s.volumes[stopped.pvcUID] = stopped.agent.Stop()
+	s.setDown(s.volumes[stopped.pvcUID], true)
 }
 
-// finalizePVCs removes the finalizers of terminating PVCs that no pod uses.
-func (s *simulator) finalizePVCs() (changed bool) {
-	pods, pvcs := s.listPodsAndPVCs()
-	used := map[int]bool{}
-	for _, pod := range pods.Items {
-		used[parseOrdinal(pod.Name)] = true
+// setDown tells the fake etcd that the member on a volume has stopped or started, if there is one.
+func (s *simulator) setDown(volume memberapi.Report, down bool) {
+	if a := volume.Volume.Authorization; a != nil {
+		s.etcd.SetDown(a.MemberID, down)
 	}
-	for _, pvc := range pvcs.Items {
-		if pvc.DeletionTimestamp != nil && !used[parseOrdinal(pvc.Name)] {
-			pvc.Finalizers = nil
-			update(s.t, &pvc)
-			changed = true
-		}
-	}
-	return changed
-}
-
-// startPods creates the missing pods, each with its existing PVC or with a new, empty one.
-func (s *simulator) startPods(replicas int) (changed bool) {
-	pods, pvcs := s.listPodsAndPVCs()
-	hasPod, pvcByOrdinal := map[int]bool{}, map[int]*corev1.PersistentVolumeClaim{}
-	for _, pod := range pods.Items {
-		hasPod[parseOrdinal(pod.Name)] = true
-	}
-	for _, pvc := range pvcs.Items {
-		pvcByOrdinal[parseOrdinal(pvc.Name)] = &pvc
-	}
-	for i := range replicas {
-		pvc := pvcByOrdinal[i]
-		if hasPod[i] || pvc != nil && pvc.DeletionTimestamp != nil {
-			continue
-		}
-		if pvc == nil {
-			pvc = s.addPVC(i, nil)
-			s.volumes[pvc.UID] = waitingReport(s.memberName(i), string(pvc.UID))
-		}
-		report := s.volumes[pvc.UID]
-		if s.onStart != nil {
-			s.onStart(&report)
-		}
-		pod := s.addPod(i, report)
-		a := s.agents[len(s.agents)-1]
-		a.onJoin = func(r memberapi.JoinRequest) error {
-			return s.onJoin(func() { s.join(a, s.memberName(i), r) })
-		}
-		s.runningPods[pod.UID] = simulatedPod{a, pvc.UID}
-		if authorization := report.Volume.Authorization; authorization != nil {
-			s.etcd.SetDown(authorization.MemberID, false)
-		}
-		changed = true
-	}
-	return changed
-}
-
-// join simulates an agent that receives an authorization: its member starts and catches up.
-func (s *simulator) join(a *fakeAgent, name etcd.MemberName, r memberapi.JoinRequest) {
-	a.updateReport(func(report *memberapi.Report) {
-		if report.Volume.ID == r.VolumeID && report.Volume.Authorization == nil {
-			id := report.Volume.ID
-			*report = runningReport(name, r.MemberID)
-			report.Volume.ID = id
-		}
-	})
-	s.etcd.Start(r.MemberID, name, "https://"+string(name))
-	s.etcd.CatchUp(r.MemberID)
 }
 
 // syncMembers updates the agent reports and the readiness of pods from the member list and the leader of the fake etcd.
@@ -166,22 +109,11 @@ func (s *simulator) syncMembers() (changed bool) {
 	members, leader := s.etcd.Members(), s.etcd.Leader()
 	pods, _ := s.listPodsAndPVCs()
 	for _, pod := range pods.Items {
-		ready := false
-		s.runningPods[pod.UID].agent.updateReport(func(r *memberapi.Report) {
-			if r.Etcd == nil {
-				return
-			}
-			m, isListed := members.ByID(r.Etcd.MemberID)
-			if !isListed {
-				r.State, r.Etcd, r.Message, changed = memberapi.StateRemoved, nil, "The cluster has removed this member.", true
-				return
-			}
-			ready = !m.IsLearner && leader != 0
-			changed = changed || r.Etcd.Leader != leader || r.Etcd.Ready != ready
-			r.Etcd.Leader, r.Etcd.IsLearner, r.Etcd.Ready = leader, m.IsLearner, ready
-		})
-		if pod.Status.Conditions[0].Status != toConditionStatus(ready) {
-			pod.Status.Conditions[0].Status = toConditionStatus(ready)
+		agent := s.runningPods[pod.UID].agent
+		agent.UpdateReport(func(r *memberapi.Report) { changed = simcluster.FollowCluster(r, members, leader) || changed })
+
+		if readiness := toConditionStatus(simcluster.IsReady(agent.Report())); pod.Status.Conditions[0].Status != readiness {
+			pod.Status.Conditions[0].Status = readiness
 			updateStatus(s.t, &pod)
 			changed = true
 		}
@@ -189,19 +121,12 @@ func (s *simulator) syncMembers() (changed bool) {
 	return changed
 }
 
-// passValidations lets each validation pod succeed.
-func (s *simulator) passValidations() {
-	for _, pod := range s.listValidatorPods() {
-		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: builders.ContainerName, State: imageWorks}}
-		updateStatus(s.t, &pod)
+// allowRollout lets each validation pod succeed, and updates the PodDisruptionBudget for the next eviction.
+func (s *simulator) allowRollout() {
+	s.t.Helper()
+	if err := errors.Join(s.workload().CompleteValidators(s.t.Context()), s.workload().SyncBudget(s.t.Context())); err != nil {
+		s.t.Fatal(err)
 	}
-}
-
-// allowDisruption lets the PodDisruptionBudget admit the next eviction.
-func (s *simulator) allowDisruption() {
-	budget := getAs[policyv1.PodDisruptionBudget](s.t, client.ObjectKeyFromObject(s.cluster))
-	budget.Status = policyv1.PodDisruptionBudgetStatus{ObservedGeneration: budget.Generation, DisruptionsAllowed: 1}
-	updateStatus(s.t, budget)
 }
 
 // describeState summarizes the cluster as text, so that the final states of runs can be compared.

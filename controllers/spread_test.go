@@ -70,7 +70,7 @@ func TestSelectorAdviceCures(t *testing.T) {
 func TestIgnoredNodeSharing(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, withForeignSelector)
-	f.agents[2].stop()
+	f.agents[2].Stop()
 	pod, pvc := f.getPod(2), f.getPVC(2)
 	pvc.Status.Phase = corev1.ClaimBound
 	updateStatus(t, pvc)

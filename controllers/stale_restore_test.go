@@ -53,7 +53,7 @@ func TestDryRunNeedsNoTimeline(t *testing.T) {
 	b.Status.ClusterID, b.Status.Revision = clusterID.String(), 40
 	b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: "True", Reason: "Complete", LastTransitionTime: metav1.Now()}}
 	updateStatus(t, b)
-	f.agents[0].updateReport(func(r *memberapi.Report) {
+	f.agents[0].UpdateReport(func(r *memberapi.Report) {
 		r.Etcd = new(*r.Etcd)
 		r.Etcd.Revision = 100
 	})

@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/test/simcluster"
 )
 
 // newSurvivorFixture returns a healthy cluster of three members, and an EtcdRestore with the source Survivor.
@@ -34,7 +35,7 @@ func (f *clusterFixture) loseQuorum() {
 	for n := 1; n < 3; n++ {
 		f.etcd.SetDown(etcd.MemberID(0xa0+n), true)
 	}
-	f.agents[0].updateReport(func(r *memberapi.Report) {
+	f.agents[0].UpdateReport(func(r *memberapi.Report) {
 		e := *r.Etcd
 		e.Leader, e.Ready = 0, false
 		r.Etcd, r.LocalMembers = &e, f.etcd.Members()
@@ -82,7 +83,7 @@ func TestSurvivorSteps(t *testing.T) {
 
 	f.wantRejected(action.DeleteLostMember{Name: "demo-1"}, "answers and holds data")
 	f.wantNotDeleted(1)
-	f.agents[1].stop()
+	f.agents[1].Stop()
 	f.annotatePVC(1, v1alpha1.AnnotationFormed, "c2")
 	f.wantRejected(action.DeleteLostMember{Name: "demo-1"}, "belongs to cluster c2")
 	f.wantNotDeleted(1)
@@ -128,7 +129,7 @@ func TestSurvivorTimeline(t *testing.T) {
 	f, r := newSurvivorFixture(t)
 	f.loseQuorum()
 	for n := 1; n < 3; n++ {
-		f.agents[n].updateReport(func(r *memberapi.Report) { *r = waitingReport(r.Member, "emptied") })
+		f.agents[n].UpdateReport(func(r *memberapi.Report) { *r = simcluster.WaitingReport(r.Member, "emptied") })
 	}
 	floor := timeline.MinRevision(time.Now(), 0)
 	for range 3 { // BeginRestore, HaltEtcd, ForceNewCluster
@@ -152,10 +153,10 @@ func TestSurvivorTimeline(t *testing.T) {
 	f.wantRejected(action.RecordFormed{ClusterID: 0xc9}, "is recorded as c2")
 
 	f.mustRunAction(action.AuthorizeLearner{Name: "demo-1", ID: f.addLearner(1), VolumeID: "emptied"})
-	if got := f.agents[1].joinRequests(); len(got) != 1 || !got[0].Timeline.RecoveredFrom(clusterID) {
+	if got := f.agents[1].JoinRequests(); len(got) != 1 || !got[0].Timeline.RecoveredFrom(clusterID) {
 		t.Errorf("the learner got %+v", got)
 	}
-	f.agents[2].updateReport(func(r *memberapi.Report) {
+	f.agents[2].UpdateReport(func(r *memberapi.Report) {
 		r.State, r.Volume = memberapi.StateHalted, runningReport(r.Member, 0xa2).Volume
 	})
 	f.mustRunAction(action.DeleteStaleClaim{Name: "demo-2"})

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/http"
 	"os"
 	"reflect"
 	"slices"
@@ -122,8 +123,12 @@ type sweepRun struct {
 
 func newSweepRun(t *testing.T, replicas, failAt int, mode faultMode) *sweepRun {
 	r := &sweepRun{simulator: newSimulator(newClusterFixture(t, replicas, nil)), faults: &faultInjector{failAt: failAt, mode: mode, effects: map[string]int{}}}
-	r.onJoin = func(authorize func()) error {
-		return r.op.interceptWrite("AuthorizeLearner", nil, func() error { authorize(); return nil })
+	r.onJoin = func(join func() error) error {
+		err := r.op.interceptWrite("AuthorizeLearner", nil, join)
+		if errors.Is(err, errInjected) {
+			panic(http.ErrAbortHandler) // The operator gets no response, whereas an error would be a refusal.
+		}
+		return err
 	}
 	r.startOperator()
 	return r
@@ -186,7 +191,7 @@ var scenarios = map[string]scenario{
 		},
 	}},
 	"DataLost": {3, []func(*sweepRun){func(r *sweepRun) {
-		r.runningPods[r.getPod(2).UID].agent.updateReport(func(report *memberapi.Report) {
+		r.runningPods[r.getPod(2).UID].agent.UpdateReport(func(report *memberapi.Report) {
 			report.State, report.Reason, report.Message, report.Etcd = memberapi.StateRefused, memberapi.ReasonDataLost, "The data is gone.", nil
 			report.Confirmed = true
 		})

@@ -20,7 +20,7 @@ func TestBackupShowsProgress(t *testing.T) {
 	s.settleBackup()
 	s.advanceClock(5 * time.Second)
 	send := func(bytes int64) {
-		s.agents[1].updateReport(func(r *memberapi.Report) {
+		s.agents[1].UpdateReport(func(r *memberapi.Report) {
 			r.Etcd.Sending = &memberapi.Transfer{Bytes: bytes, TotalBytes: 1000, BytesPerSecond: 10}
 		})
 	}
@@ -40,7 +40,7 @@ func TestNewMemberShowsProgress(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 1, nil)
 	f.scale(3)
-	f.agents[0].updateReport(func(r *memberapi.Report) { r.Etcd.DBSize = 1000 })
+	f.agents[0].UpdateReport(func(r *memberapi.Report) { r.Etcd.DBSize = 1000 })
 	report := runningReport(f.memberName(1), f.addLearner(1))
 	report.Etcd.IsLearner, report.Etcd.Ready, report.Etcd.AppliedIndex = true, false, 0
 	report.State, report.Etcd.Receiving = memberapi.StateStarting, &memberapi.Transfer{Bytes: 405, BytesPerSecond: 10}
@@ -49,7 +49,7 @@ func TestNewMemberShowsProgress(t *testing.T) {
 	if p := f.settle(t, f.cluster).Status.Progress; p == nil || *p != fortyPercent {
 		t.Errorf("the progress is %+v", p)
 	}
-	f.agents[1].updateReport(func(r *memberapi.Report) { r.Etcd.Receiving = nil })
+	f.agents[1].UpdateReport(func(r *memberapi.Report) { r.Etcd.Receiving = nil })
 	if p := f.settle(t, f.cluster).Status.Progress; p != nil {
 		t.Errorf("after the copy, the progress is %+v", p)
 	}

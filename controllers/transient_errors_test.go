@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcdclient/fake"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/test/simcluster"
 )
 
 // newScaleUpFixture returns a cluster that is scaling from three members to five. Both new pods exist with empty
@@ -39,7 +40,7 @@ func newScaleUpFixture(t *testing.T) *clusterFixture {
 	f.reconcile(t, f.cluster) // The operator reapplies its objects for the new replica count.
 	for n := 3; n < 5; n++ {
 		f.addPVC(n, nil)
-		f.addPod(n, waitingReport(f.memberName(n), "new-"+string(f.memberName(n))))
+		f.addPod(n, simcluster.WaitingReport(f.memberName(n), "new-"+string(f.memberName(n))))
 	}
 	return f
 }
@@ -90,7 +91,7 @@ func TestLostReplyOfAdd(t *testing.T) {
 	if calls := f.etcd.Calls(); len(calls) != 1 {
 		t.Errorf("the etcd calls are %v, want one", calls)
 	}
-	joins := f.agents[3].joinRequests()
+	joins := f.agents[3].JoinRequests()
 	if len(joins) != 1 || joins[0].MemberID != m.ID || joins[0].ClusterID != clusterID || joins[0].VolumeID != "new-demo-3" || len(joins[0].Members) != 4 {
 		t.Fatalf("the agent received the join requests %+v", joins)
 	}
@@ -112,7 +113,7 @@ func TestJoiningIsRecordedFirst(t *testing.T) {
 	f.reconcile(t, f.cluster) // adds the learner
 	m, _ := f.etcd.Members().ByPeerURL(f.peerURL(3))
 	var recorded *v1alpha1.Joining
-	f.agents[3].onJoin = func(memberapi.JoinRequest) error {
+	f.agents[3].OnJoin = func(memberapi.JoinRequest) error {
 		recorded = getCluster(t, f.cluster).Status.Record.Joining
 		return errors.New("the disk is full")
 	}
@@ -123,6 +124,6 @@ func TestJoiningIsRecordedFirst(t *testing.T) {
 	if recorded == nil || recorded.ID != m.ID.String() {
 		t.Errorf("when the agent received the request, status.record.joining was %+v", recorded)
 	}
-	f.agents[3].updateReport(func(r *memberapi.Report) { r.Volume.ID = "emptied-again" })
+	f.agents[3].UpdateReport(func(r *memberapi.Report) { r.Volume.ID = "emptied-again" })
 	f.wantRejected(authorizeAction(f, 3, m.ID, "emptied-again"), "was given to volume new-demo-3")
 }

@@ -8,9 +8,7 @@ import (
 	"testing"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -102,30 +100,6 @@ func waitForLaterTimestamp(t *testing.T, o client.Object) {
 	if err != nil {
 		t.Fatal(err)
 	}
-}
-
-// finishStatefulSetRecreation orphans the pods as the garbage collector would, lets the operator create the next
-// StatefulSet, and adopts the pods as the StatefulSet controller would.
-func (f *clusterFixture) finishStatefulSetRecreation() {
-	f.t.Helper()
-	sts := getAs[appsv1.StatefulSet](f.t, client.ObjectKeyFromObject(f.cluster))
-	if sts.DeletionTimestamp == nil {
-		f.t.Fatal("the StatefulSet was not deleted")
-	}
-	setOwners := func(owners []metav1.OwnerReference) {
-		for n := range 3 {
-			pod := &corev1.Pod{}
-			if apiServer.Get(f.t.Context(), keyIn(f.cluster, string(f.memberName(n))), pod) == nil {
-				pod.OwnerReferences = owners
-				update(f.t, pod)
-			}
-		}
-	}
-	setOwners(nil)
-	sts.Finalizers = nil
-	update(f.t, sts)
-	f.settle(f.t, f.cluster)
-	setOwners(newMemberPod(f.t, f.cluster, 0).OwnerReferences)
 }
 
 // TestDeleteOnlyUnboundPVCs verifies that a PVC is kept if it may have got data since it was observed.

@@ -25,7 +25,7 @@ func TestPrepareForMinorVersion(t *testing.T) {
 	if _, observed := f.observeCluster(); observed.Observation.Members[1].Agent.Upgrade != nil {
 		t.Errorf("the agent still reports %+v", observed.Observation.Members[1].Agent.Upgrade)
 	}
-	f.agents[2].updateReport(func(r *memberapi.Report) { r.Etcd = nil })
+	f.agents[2].UpdateReport(func(r *memberapi.Report) { r.Etcd = nil })
 	f.wantRejected(action.PrepareMember{Name: "demo-2", To: "3.6"}, "does not run etcd")
 }
 

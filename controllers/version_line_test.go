@@ -36,7 +36,7 @@ func (f *clusterFixture) replaceEvictedPod(agentVersion string) {
 		f.t.Fatalf("the member was not evicted: %+v", c.Status.Conditions)
 	}
 	remove(f.t, f.getPod(0), client.GracePeriodSeconds(0))
-	report := f.agents[len(f.agents)-1].stop()
+	report := f.agents[len(f.agents)-1].Stop()
 	report.AgentVersion, report.Binary = agentVersion, builders.LiveState{StatefulSet: f.getStatefulSet()}.TemplateVersion()
 	f.addPod(0, report)
 }
@@ -49,7 +49,7 @@ func TestVersionLine(t *testing.T) {
 		t.Helper()
 		wantCondition(t, f.settle(t, f.cluster).Status.Conditions, conditionType, status, reason, substrings...)
 	}
-	f.agents[0].updateReport(func(r *memberapi.Report) { r.AgentVersion, r.Binary = "v0.2.0", "3.7.0" })
+	f.agents[0].UpdateReport(func(r *memberapi.Report) { r.AgentVersion, r.Binary = "v0.2.0", "3.7.0" })
 	f.updateCluster(withVersion("3.7"))
 	f.wantChosenPatch("3.7.0")
 

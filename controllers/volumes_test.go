@@ -145,9 +145,9 @@ func TestMarkVolumes(t *testing.T) {
 	setAnnotations(map[string]string{v1alpha1.AnnotationFormed: "deadbeef", v1alpha1.AnnotationMember: "a2"}) // The agent's report overrides a wrong ID.
 	f.mustRunAction(mark)
 	wantMember("a2")
-	f.agents[2].updateReport(func(r *memberapi.Report) { r.Volume.Authorization.MemberID = 0xbeef })
+	f.agents[2].UpdateReport(func(r *memberapi.Report) { r.Volume.Authorization.MemberID = 0xbeef })
 	f.wantRejected(mark, "is marked for member a2 and its volume holds beef")
-	f.agents[2].updateReport(func(r *memberapi.Report) { r.Volume.Authorization = nil })
+	f.agents[2].UpdateReport(func(r *memberapi.Report) { r.Volume.Authorization = nil })
 	setAnnotations(map[string]string{v1alpha1.AnnotationFormed: "deadbeef", v1alpha1.AnnotationMember: "a2"})
 	f.wantRejected(mark, "is marked for cluster deadbeef, and no agent says otherwise")
 	setAnnotations(map[string]string{v1alpha1.AnnotationMember: "a2"})

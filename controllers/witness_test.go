@@ -40,7 +40,7 @@ func newWitnessFixture(t *testing.T) *witnessFixture {
 
 // startCold lets the agent report a cold start with this ID, or none.
 func (f *witnessFixture) startCold(id string) {
-	f.agents[0].updateReport(func(r *memberapi.Report) {
+	f.agents[0].UpdateReport(func(r *memberapi.Report) {
 		r.Volume.Provenance, r.Etcd.ColdStart, r.Etcd.Ready = &memberapi.Provenance{HasStore: true}, nil, id == ""
 		if id != "" {
 			r.Etcd.ColdStart = &memberapi.ColdStart{ID: id, Revision: r.Etcd.Revision, UnixMilli: f.now.UnixMilli()}

@@ -3,7 +3,6 @@ package fleet
 import (
 	"context"
 	"fmt"
-	"net"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/names"
+	"github.com/quorate/quorate/test/simcluster"
 )
 
 // Replicas is the number of members of every cluster.
@@ -25,19 +25,17 @@ type Cluster struct {
 	Key client.ObjectKey
 
 	fleet       *Fleet
-	connections atomic.Int64
 	hasWorkload atomic.Bool
 	// workload is used only by the worker that has taken the cluster from the queue.
 	workload workload
 
 	// mu guards the following fields, including those of the members. It is never held during a request.
-	mu         sync.Mutex
-	object     *v1alpha1.EtcdCluster
-	members    [Replicas]*member
-	raft       *raft // nil before the bootstrap
-	agentDelay time.Duration
-	stats      Stats
-	syncError  error
+	mu        sync.Mutex
+	object    *v1alpha1.EtcdCluster
+	members   [Replicas]*member
+	raft      *raft // nil before the bootstrap
+	stats     Stats
+	syncError error
 }
 
 // Stats records what has happened to a cluster since ResetStats.
@@ -68,12 +66,9 @@ func (f *Fleet) NewClusters(count int, namespace string) (clusters []*Cluster) {
 		if namespace == "" {
 			c.Key.Namespace = fmt.Sprintf("tenant%04d", n)
 		}
+		c.workload.Workload = simcluster.Workload{Key: c.Key, Client: f.Client, Cache: f.cache}
 		for i := range c.members {
-			host := n*Replicas + i
-			c.members[i] = &member{
-				cluster: c, name: etcd.MemberName(names.Pod(c.Key.Name, i)), node: nodeName(host), volume: newVolume(),
-				address: fmt.Sprintf("127.%d.%d.%d", f.network.Addr().(*net.TCPAddr).IP.To4()[1], host/250, host%250+1),
-			}
+			c.members[i] = newMember(c, etcd.MemberName(names.Pod(c.Key.Name, i)), nodeName(n*Replicas+i))
 		}
 		f.clusters[c.Key], clusters = c, append(clusters, c)
 	}
@@ -113,7 +108,12 @@ func (c *Cluster) WasUnready() bool { return !c.Stats().Unready.IsZero() }
 func (c *Cluster) WasObserved() bool { return !c.Stats().FirstMemberList.IsZero() }
 
 // Connections returns the number of open connections to the members.
-func (c *Cluster) Connections() int { return int(c.connections.Load()) }
+func (c *Cluster) Connections() (n int) {
+	for _, m := range c.members {
+		n += int(m.Connections.Load())
+	}
+	return n
+}
 
 // Stats returns the current statistics.
 func (c *Cluster) Stats() Stats {

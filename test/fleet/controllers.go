@@ -22,15 +22,16 @@ import (
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/simcluster"
 )
 
-// workload holds the latest known objects of a cluster. Only the simulation creates and finally removes them, so it
-// need not wait for its cache.
+// workload is the simulation of Kubernetes for a cluster.
 type workload struct {
-	pods                   [Replicas]*corev1.Pod
-	pvcs                   [Replicas]*corev1.PersistentVolumeClaim
+	simcluster.Workload
+	// clientSlice and peerSlice are as last written.
 	clientSlice, peerSlice discoveryv1.EndpointSlice
-	secret                 pki.Content
+	// secret is the content of the member Secret. It is read again after a pod was replaced.
+	secret pki.Content
 }
 
 // startControllers starts the watches and the workers that play Kubernetes' controllers and the kubelet.
@@ -101,34 +102,55 @@ func (f *Fleet) runWorker(ctx context.Context) {
 }
 
 func (c *Cluster) syncWorkload(ctx context.Context) error {
-	sts := &appsv1.StatefulSet{}
-	if err := c.fleet.cache.Get(ctx, c.Key, sts); err != nil {
+	if err := c.fleet.cache.Get(ctx, c.Key, &appsv1.StatefulSet{}); err != nil {
 		return client.IgnoreNotFound(err)
 	}
+
+	// SyncPods reads from the API server, so it runs only if the cache shows work. The events of its pods lead back here.
+	pods := c.listActivePods(ctx)
+	if len(pods) < Replicas {
+		_, err := c.workload.SyncPods(ctx, kubelets{c})
+		return err
+	}
+
 	// Each step is done for all members, because the readiness of one depends on the processes of the others.
-	for _, step := range []func(context.Context, *appsv1.StatefulSet, int) error{c.finishDeletions, c.createPVC, c.createPod, c.syncProcess, c.syncPodStatus} {
-		for n := range Replicas {
-			if err := step(ctx, sts, n); err != nil {
+	for _, step := range []func(context.Context, *member, *corev1.Pod) error{c.syncProcess, c.syncPodStatus} {
+		for n, pod := range pods {
+			if err := step(ctx, c.members[n], pod); err != nil {
 				return err
 			}
 		}
 	}
+
 	err := errors.Join(
-		c.syncEndpoints(ctx, &c.workload.clientSlice, names.ClientService(c.Key.Name), resource.IsServing),
-		c.syncEndpoints(ctx, &c.workload.peerSlice, names.PeersService(c.Key.Name), func(resource.Object) bool { return true }),
-		c.syncBudget(ctx), c.completeValidators(ctx),
+		c.syncEndpoints(ctx, &c.workload.clientSlice, names.ClientService(c.Key.Name), pods, resource.IsServing),
+		c.syncEndpoints(ctx, &c.workload.peerSlice, names.PeersService(c.Key.Name), pods, func(resource.Object) bool { return true }),
+		c.workload.SyncBudget(ctx), c.workload.CompleteValidators(ctx),
 	)
 	c.hasWorkload.CompareAndSwap(false, err == nil)
 	return err
 }
 
+// listActivePods returns the cached pods that are not terminating, in the order of their ordinals.
+func (c *Cluster) listActivePods(ctx context.Context) (pods []*corev1.Pod) {
+	for _, m := range c.members {
+		pod := &corev1.Pod{}
+		if err := c.fleet.cache.Get(ctx, client.ObjectKey{Namespace: c.Key.Namespace, Name: string(m.name)}, pod); err == nil && pod.DeletionTimestamp == nil {
+			pods = append(pods, pod)
+		}
+	}
+	return pods
+}
+
 // syncEndpoints writes the EndpointSlice of a Service if it differs from last, and then updates last.
-func (c *Cluster) syncEndpoints(ctx context.Context, last *discoveryv1.EndpointSlice, service string, selects func(resource.Object) bool) (err error) {
+func (c *Cluster) syncEndpoints(
+	ctx context.Context, last *discoveryv1.EndpointSlice, service string, pods []*corev1.Pod, selects func(resource.Object) bool,
+) (err error) {
 	slice := &discoveryv1.EndpointSlice{
 		Namespace: c.Key.Namespace, Name: service, Labels: labels.Merge(resource.Labels(c.Key.Name), labels.Set{discoveryv1.LabelServiceName: service}),
-		AddressType: discoveryv1.AddressTypeIPv4, Ports: []discoveryv1.EndpointPort{{Name: new("client"), Port: new(int32(etcdPort))}},
+		AddressType: discoveryv1.AddressTypeIPv4, Ports: []discoveryv1.EndpointPort{{Name: new("client"), Port: new(int32(simcluster.EtcdPort.Number))}},
 	}
-	for n, pod := range c.workload.pods {
+	for n, pod := range pods {
 		if ready := resource.IsPodAvailable(pod); selects(pod) {
 			slice.Endpoints = append(slice.Endpoints, discoveryv1.Endpoint{
 				Addresses:  []string{fmt.Sprintf("192.0.2.%d", n+1)}, // The API server rejects loopback addresses.
@@ -148,24 +170,4 @@ func (c *Cluster) syncEndpoints(ctx context.Context, last *discoveryv1.EndpointS
 		*last = *slice
 	}
 	return err
-}
-
-// syncBudget updates the status of the PodDisruptionBudget, without which the API server allows no eviction.
-func (c *Cluster) syncBudget(ctx context.Context) error {
-	budget := &policyv1.PodDisruptionBudget{}
-	if err := c.fleet.cache.Get(ctx, c.Key, budget); err != nil {
-		return client.IgnoreNotFound(err)
-	}
-	status := policyv1.PodDisruptionBudgetStatus{ObservedGeneration: budget.Generation, ExpectedPods: Replicas, DesiredHealthy: budget.Spec.MinAvailable.IntVal}
-	for _, pod := range c.workload.pods {
-		if resource.IsPodAvailable(pod) {
-			status.CurrentHealthy++
-		}
-	}
-	status.DisruptionsAllowed = max(0, status.CurrentHealthy-status.DesiredHealthy)
-	if equality.Semantic.DeepEqual(budget.Status, status) {
-		return nil
-	}
-	budget.Status = status
-	return c.fleet.Client.Status().Update(ctx, budget)
 }

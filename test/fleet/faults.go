@@ -37,11 +37,11 @@ func (c *Cluster) SetBehavior(behavior Behavior, ordinals ...int) {
 	c.propagateChange()
 }
 
-// SetAgentDelay delays every response of the agents.
+// SetAgentDelay delays every report of the agents.
 func (c *Cluster) SetAgentDelay(delay time.Duration) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.agentDelay = delay
+	for _, m := range c.members {
+		m.Delay.Store(int64(delay))
+	}
 }
 
 // ChangeLeader makes the next member the leader, and returns its name. No Kubernetes object shows the change.

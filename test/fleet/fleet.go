@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"net"
 	"sync"
 	"time"
 
@@ -18,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/quorate/quorate/test/apiserver"
+	"github.com/quorate/quorate/test/simcluster"
 )
 
 const (
@@ -34,12 +34,11 @@ type Fleet struct {
 	logf           func(format string, args ...any)
 	env            *apiserver.Server
 	operatorConfig *rest.Config
-	// network reserves the /16 loopback network of the members against other processes.
-	network net.Listener
-	cache   cache.Cache
-	queue   workqueue.TypedRateLimitingInterface[*Cluster]
-	cancel  context.CancelFunc
-	workers sync.WaitGroup
+	metricsIP      string // where all operators serve their metrics
+	cache          cache.Cache
+	queue          workqueue.TypedRateLimitingInterface[*Cluster]
+	cancel         context.CancelFunc
+	workers        sync.WaitGroup
 
 	mu        sync.Mutex
 	clusters  map[client.ObjectKey]*Cluster
@@ -50,10 +49,7 @@ type Fleet struct {
 // messages.
 func Start(ctx context.Context, root string, logf func(format string, args ...any)) (_ *Fleet, err error) {
 	log.SetLogger(logr.Discard())
-	f := &Fleet{logf: logf, clusters: map[client.ObjectKey]*Cluster{}, operators: map[*Operator]bool{}}
-	if f.network, err = reserveNetwork(); err != nil {
-		return nil, err
-	}
+	f := &Fleet{logf: logf, metricsIP: simcluster.NextAddress(), clusters: map[client.ObjectKey]*Cluster{}, operators: map[*Operator]bool{}}
 	ctx, f.cancel = context.WithCancel(ctx)
 	defer func() {
 		if err != nil {
@@ -84,15 +80,6 @@ func Start(ctx context.Context, root string, logf func(format string, args ...an
 
 func nodeName(n int) string { return fmt.Sprintf("node-%d", n%nodeCount) }
 
-func reserveNetwork() (listener net.Listener, err error) {
-	for n := 241; n < 255; n++ {
-		if listener, err = net.Listen("tcp", fmt.Sprintf("127.%d.255.254:%d", n, etcdPort)); err == nil {
-			return listener, nil
-		}
-	}
-	return nil, fmt.Errorf("reserve a loopback network: %w", err)
-}
-
 // Stop ends all operators, members and the API server.
 func (f *Fleet) Stop() {
 	for _, o := range f.listOperators() {
@@ -110,7 +97,6 @@ func (f *Fleet) Stop() {
 	if f.env != nil {
 		_ = f.env.Stop()
 	}
-	_ = f.network.Close()
 }
 
 // Await waits until check returns nil. It fails after the timeout, or as soon as an operator exits without Stop.

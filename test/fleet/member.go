@@ -2,136 +2,110 @@ package fleet
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
-	"fmt"
-	"io"
-	"log"
-	"net"
 	"net/http"
-	"strconv"
 	"time"
 	"uuid"
+
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/test/hostile"
+	"github.com/quorate/quorate/test/simcluster"
 )
 
-const etcdPort = 2379
-
-// member is the simulation of one ordinal. Except for the HTTP handlers, its methods need the cluster's lock.
+// member adds faults and etcd's port to the simulation of one ordinal. Except for ServeHTTP, its methods need the cluster's lock.
 type member struct {
-	cluster       *Cluster
-	name          etcd.MemberName
-	address, node string
-	behavior      Behavior
-	volume        memberapi.Volume
-	attacks       int
-	process
+	*simcluster.Member
+	cluster  *Cluster
+	name     etcd.MemberName
+	node     string
+	pvcUID   types.UID // empty before the first pod
+	behavior Behavior
+	attacks  int
+	comparisons
 }
 
-// process is the state that a restart of the member loses.
-type process struct {
-	server           *http.Server // nil while the member is stopped
-	listeners        []net.Listener
-	trust            *memberapi.Trust
-	version, drainID string
-	round            int64
-	hashes           []memberapi.KeysHash
-	hashedAt         time.Time
+// comparisons holds the key hashes that were computed on request. A restart of the member loses them.
+type comparisons struct {
+	round    int64
+	hashes   []memberapi.KeysHash
+	hashedAt time.Time
 }
 
-func newVolume() memberapi.Volume {
-	return memberapi.Volume{ID: uuid.New().String(), Contents: memberapi.ContentsEmpty}
+func newMember(c *Cluster, name etcd.MemberName, node string) *member {
+	m := &member{Member: simcluster.NewMember(newVolumeReport(name)), cluster: c, name: name, node: node}
+	m.Hooks = simcluster.Hooks{OnAuthorize: withLock(c, m.authorize), OnJoin: withLock(c, m.join), OnCompare: withLock(c, m.compare)}
+	m.AdjustReport = func(r *memberapi.Report) {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		m.completeReport(r)
+	}
+	return m
+}
+
+func newVolumeReport(name etcd.MemberName) memberapi.Report {
+	return simcluster.WaitingReport(name, uuid.New().String())
 }
 
 // id returns the member ID on the volume, or zero.
 func (m *member) id() etcd.MemberID {
-	if m.volume.Authorization == nil {
-		return 0
+	if a := m.Report().Volume.Authorization; a != nil {
+		return a.MemberID
 	}
-	return m.volume.Authorization.MemberID
-}
-
-// findInMemberList returns the member's entry, if it has joined and was not removed.
-func (m *member) findInMemberList() (etcd.Member, bool) {
-	if m.id() == 0 {
-		return etcd.Member{}, false
-	}
-	return m.cluster.raft.Members().ByID(m.id())
+	return 0
 }
 
 func (m *member) runsEtcd() bool {
-	_, listed := m.findInMemberList()
-	return listed && m.server != nil && m.behavior != Hanging && m.behavior != Corrupt
+	id := m.id()
+	if id == 0 || !m.IsRunning() {
+		return false
+	}
+	_, isListed := m.cluster.raft.Members().ByID(id)
+	return isListed && m.behavior != Hanging && m.behavior != Corrupt
 }
 
 func (m *member) isReady() bool {
-	entry, _ := m.findInMemberList()
-	return m.runsEtcd() && !entry.IsLearner && m.volume.Authorization.Formed && m.cluster.leader() != 0
+	if !m.runsEtcd() {
+		return false
+	}
+	report := m.Report()
+	simcluster.FollowCluster(&report, m.cluster.raft.Members(), m.cluster.leader())
+	return simcluster.IsReady(report)
 }
-
-type memberKey struct{}
 
 // startProcess serves both ports with the certificates of the member Secret.
 func (m *member) startProcess(version string, secret pki.Content) error {
+	m.comparisons = comparisons{hashedAt: time.Now()}
 	cas := memberapi.TrustDigest(secret["peer-ca.crt"], secret["client-ca.crt"])
-	server := &http.Server{
-		Handler: m, ErrorLog: log.New(io.Discard, "", 0), ConnState: m.cluster.countConnection,
-		BaseContext: func(net.Listener) context.Context { return context.WithValue(context.Background(), memberKey{}, m) },
-	}
-	m.process = process{server: server, version: version, hashedAt: time.Now(), trust: &memberapi.Trust{
-		OnDisk: cas, Loaded: cas, Control: memberapi.TrustDigest(secret["control-ca.crt"]),
-		Leaves: memberapi.TrustDigest(secret["peer.crt"], secret["server.crt"], secret["control.crt"]),
-	}}
-	for _, port := range []struct {
-		number             int
-		leaf, ca, protocol string
-	}{{memberapi.Port, "control", "control-ca.crt", "http/1.1"}, {etcdPort, "server", "client-ca.crt", "h2"}} {
-		pair, err := tls.X509KeyPair(secret[port.leaf+".crt"], secret[port.leaf+".key"])
-		if err != nil {
-			m.stopProcess()
-			return fmt.Errorf("load the %s certificate: %w", port.leaf, err)
+	m.UpdateReport(func(r *memberapi.Report) {
+		r.Binary, r.Trust = version, &memberapi.Trust{
+			OnDisk: cas, Loaded: cas, Control: memberapi.TrustDigest(secret["control-ca.crt"]),
+			Leaves: memberapi.TrustDigest(secret["peer.crt"], secret["server.crt"], secret["control.crt"]),
 		}
-		clientCAs := x509.NewCertPool()
-		clientCAs.AppendCertsFromPEM(secret[port.ca])
-		listener, err := tls.Listen("tcp", net.JoinHostPort(m.address, strconv.Itoa(port.number)), &tls.Config{
-			Certificates: []tls.Certificate{pair}, ClientCAs: clientCAs, ClientAuth: tls.RequireAndVerifyClientCert, NextProtos: []string{port.protocol},
-			SessionTicketsDisabled: true,
-		})
+	})
+
+	for _, port := range []simcluster.Port{simcluster.AgentPort, simcluster.EtcdPort} {
+		config, err := port.TLSConfig(secret)
+		if err == nil {
+			err = m.Listen(port, config, m)
+		}
 		if err != nil {
 			m.stopProcess()
 			return err
 		}
-		m.listeners = append(m.listeners, listener)
-		go func() { _ = server.Serve(listener) }()
 	}
 	m.cluster.updateRaft()
 	return nil
 }
 
 func (m *member) stopProcess() {
-	if m.server == nil {
-		return
-	}
-	_ = m.server.Close()
-	for _, listener := range m.listeners { // Serve may not have taken them yet.
-		_ = listener.Close()
-	}
-	m.process = process{}
+	m.Stop()
 	m.cluster.updateRaft()
 }
 
-func (c *Cluster) countConnection(_ net.Conn, state http.ConnState) {
-	switch state {
-	case http.StateNew:
-		c.connections.Add(1)
-	case http.StateClosed:
-		c.connections.Add(-1)
-	}
-}
+type memberKey struct{}
 
 // ServeHTTP serves both ports. Only etcd's port offers HTTP/2.
 func (m *member) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -149,26 +123,19 @@ func (m *member) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case m.behavior == Hanging, !isAgent && !m.runsEtcd():
 		attack = hostile.NoResponse
 	}
-	delay := c.agentDelay
 	c.mu.Unlock()
+
 	switch {
 	case attack != "" && isAgent:
-		hostile.Agent{Attack: attack, Member: m.name, RedirectURL: "https://" + m.address}.ServeHTTP(w, r)
+		hostile.Agent{Attack: attack, Member: m.name, RedirectURL: "https://" + m.Address}.ServeHTTP(w, r)
 	case attack != "":
-		hostile.Etcd{Attack: attack, RedirectAddress: m.address}.ServeHTTP(w, r)
+		hostile.Etcd{Attack: attack, RedirectAddress: m.Address}.ServeHTTP(w, r)
 	case !isAgent:
-		etcdHandler().ServeHTTP(w, r)
-	case sleep(r.Context(), delay):
-		m.serveAgent(w, r)
-	}
-}
-
-// sleep waits for the duration, and reports whether ctx is still active.
-func sleep(ctx context.Context, duration time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(duration):
-		return true
+		etcdHandler().ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), memberKey{}, m)))
+	default:
+		m.Member.ServeHTTP(w, r)
+		if r.URL.Path != memberapi.PathReport { // A command may have changed the readiness of the pods.
+			c.fleet.queue.Add(c)
+		}
 	}
 }

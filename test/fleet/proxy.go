@@ -58,8 +58,10 @@ func startProxy(upstream *rest.Config) (*Proxy, error) {
 			forwarder, delay = leases, p.leaseDelay
 		}
 		p.mu.Unlock()
-		if sleep(r.Context(), delay) {
+		select {
+		case <-time.After(delay):
 			forwarder.ServeHTTP(w, r)
+		case <-r.Context().Done():
 		}
 	}))
 	p.server.EnableHTTP2, p.server.Config.ErrorLog = true, others.ErrorLog

@@ -7,8 +7,10 @@ import (
 	"time"
 	"uuid"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	quantity "k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -18,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/simcluster"
 )
 
 const (
@@ -80,7 +83,24 @@ func (c *Cluster) seed(ctx context.Context) error {
 	}
 	renderer := resource.Renderer{MemberImage: memberImage, OperatorNamespace: OperatorNamespace}
 	for _, o := range append(objects, renderer.Render(object, resource.LiveState{Replicas: Replicas, Voters: Replicas, Nodes: Replicas}).Objects...) {
+		if sts, ok := o.(*appsv1.StatefulSet); ok {
+			if err := c.seedPVCs(ctx, sts); err != nil {
+				return err
+			}
+		}
 		if err := api.Create(ctx, o); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// seedPVCs creates the PVCs with the annotations of a formed cluster, before the StatefulSet can create them without.
+func (c *Cluster) seedPVCs(ctx context.Context, sts *appsv1.StatefulSet) error {
+	for n, m := range c.members {
+		pvc, a := simcluster.NewPVC(sts, n), m.Report().Volume.Authorization
+		pvc.Annotations = labels.Merge(pvc.Annotations, labels.Set{v1alpha1.AnnotationFormed: a.ClusterID.String(), v1alpha1.AnnotationMember: a.MemberID.String()})
+		if err := c.workload.ProvisionPVC(ctx, pvc); err != nil {
 			return err
 		}
 	}
@@ -96,13 +116,13 @@ func (c *Cluster) bootstrap(object *v1alpha1.EtcdCluster) error {
 	record := &v1alpha1.BootstrapRecord{Token: request.Token, Origin: resource.OriginToAPI(origin)}
 	for _, m := range c.members {
 		request.Members = append(request.Members, memberapi.Peer{Name: m.name, PeerURL: names.PeerURL(object, etcd.PodName(m.name))})
-		record.Members = append(record.Members, v1alpha1.BootstrapMember{Name: string(m.name), VolumeID: m.volume.ID})
+		record.Members = append(record.Members, v1alpha1.BootstrapMember{Name: string(m.name), VolumeID: m.Report().Volume.ID})
 	}
 	var err error
 	for _, m := range c.members {
-		request.VolumeID = m.volume.ID
+		request.VolumeID = m.Report().Volume.ID
 		err = errors.Join(err, m.authorize(request))
-		err = errors.Join(err, m.confirmFormed(memberapi.FormedRequest{ClusterID: c.raft.id}))
+		err = errors.Join(err, m.ConfirmFormed(memberapi.FormedRequest{ClusterID: c.raft.id}))
 	}
 	object.Status = v1alpha1.EtcdClusterStatus{
 		Operator: OperatorNamespace + "/" + DefaultOperator, ClusterID: c.raft.id.String(), Record: v1alpha1.ClusterRecord{Bootstrap: record},

@@ -36,9 +36,9 @@ func (o *Operator) ReadUsage() (Usage, error) {
 	}, errors.Join(statusErr, statErr, filesErr)
 }
 
-// metricsAddress returns an unused address for an operator: the port of its proxy, in the fleet's own network.
+// metricsAddress returns an unused address for an operator: the port of its proxy, at the fleet's own IP address.
 func (f *Fleet) metricsAddress(p *Proxy) string {
-	return (&net.TCPAddr{IP: f.network.Addr().(*net.TCPAddr).IP, Port: p.server.Listener.Addr().(*net.TCPAddr).Port}).String()
+	return (&net.TCPAddr{IP: net.ParseIP(f.metricsIP), Port: p.server.Listener.Addr().(*net.TCPAddr).Port}).String()
 }
 
 // ScrapeMetrics returns the operator's metrics as text.
