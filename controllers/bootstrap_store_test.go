@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	builders "github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/test/simcluster"
+	"github.com/quorate/quorate/test/tier"
 )
 
 func setBootstrapStore(c *v1alpha1.EtcdCluster) {
@@ -69,6 +70,7 @@ func TestBootstrapWithCorrectedStore(t *testing.T) {
 // TestBootstrapFromStore verifies that the Job is replaced after an outage and for a corrected spec, and that only an
 // answer for the current spec decides how the cluster starts.
 func TestBootstrapFromStore(t *testing.T) {
+	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	for name, answer := range map[string]backupformat.Result{
 		"first day": {Fetch: backupformat.FetchResult{StoreEmpty: true}},

@@ -25,12 +25,14 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	builders "github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestSettledClusterCausesNoWrites verifies that the operator stops writing once it has created the objects of a
 // cluster whose pods never start. The API server's defaults must not count as drift. The spec sets many fields, to
 // trigger many defaults.
 func TestSettledClusterCausesNoWrites(t *testing.T) {
+	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	c := createCluster(t, func(c *v1alpha1.EtcdCluster) {
 		c.Spec.PodTemplate.Tolerations = []corev1.Toleration{{Key: "dedicated", Operator: corev1.TolerationOpExists}}
@@ -57,6 +59,7 @@ func TestSettledClusterCausesNoWrites(t *testing.T) {
 
 // TestDriftIsRepaired verifies that modified and deleted objects are repaired, and that third-party annotations are kept.
 func TestDriftIsRepaired(t *testing.T) {
+	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	c := createCluster(t, nil)
 	o := newTestOperator("system/a")
@@ -124,6 +127,7 @@ func TestRemovedFieldIsCleared(t *testing.T) {
 // TestNameTaken verifies that an unrelated object with a conflicting name is never modified, and that the condition
 // names it.
 func TestNameTaken(t *testing.T) {
+	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	for _, existing := range []client.Object{
 		&corev1.Service{Name: "demo-client", Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}}},
@@ -148,6 +152,7 @@ func TestNameTaken(t *testing.T) {
 // TestOneOperatorActs verifies that the first operator to record itself manages the cluster. A second operator writes
 // nothing until the annotation names it.
 func TestOneOperatorActs(t *testing.T) {
+	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	c := createCluster(t, nil)
 	first, second := newTestOperator("system/a"), newTestOperator("other/b")
@@ -165,6 +170,7 @@ func TestOneOperatorActs(t *testing.T) {
 // TestStaleIntentConflicts verifies that an operator cannot act on an observation that predates another operator's write. The
 // intent is written with the observed resourceVersion, and therefore conflicts.
 func TestStaleIntentConflicts(t *testing.T) {
+	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	c := createCluster(t, nil)
 	o := newTestOperator("system/a")
@@ -188,6 +194,7 @@ func TestStaleIntentConflicts(t *testing.T) {
 // TestCrashAtEveryWrite verifies that, after a crash at any write, a restarted operator reaches the same state and
 // creates each object once.
 func TestCrashAtEveryWrite(t *testing.T) {
+	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	errCrashed := errors.New("the operator died here")
 	stride := int64(1)
@@ -234,6 +241,7 @@ func checkSettled(t *testing.T, c *v1alpha1.EtcdCluster) {
 
 // TestCAIsNeverRecreated verifies that no CA is created once a PVC's annotation shows that the cluster has bootstrapped.
 func TestCAIsNeverRecreated(t *testing.T) {
+	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	c := createCluster(t, nil)
 	pvc := &corev1.PersistentVolumeClaim{

@@ -18,6 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	builders "github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // wantRestoreCondition reconciles an EtcdRestore, reloads it into r, and checks its Complete condition.
@@ -33,6 +34,7 @@ func (f *clusterFixture) wantRestoreCondition(r *v1alpha1.EtcdRestore, reason, s
 
 // TestRestoreStatus verifies that an EtcdRestore reports why it is waiting, and finally its result.
 func TestRestoreStatus(t *testing.T) {
+	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
 	r := &v1alpha1.EtcdRestore{Namespace: f.cluster.Namespace, Name: "back"}

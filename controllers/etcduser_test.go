@@ -31,10 +31,12 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/test/cure"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestUserLifecycle turns authentication on, removes the shared client and a user, and turns it off.
 func TestUserLifecycle(t *testing.T) {
+	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
 	f := newUsersFixture(t)
 	app, shared := f.addUser("app", v1alpha1.CredentialsCertificate), f.secret("demo-client-tls")
 	if delay := f.syncUsers(); delay != 0 {

@@ -21,6 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/fair"
 	builders "github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/test/cure"
+	"github.com/quorate/quorate/test/tier"
 )
 
 const keptImage, newImage = "member:3.7.3", "new:3.7.3"
@@ -160,6 +161,7 @@ func TestUnsupportedAgents(t *testing.T) {
 
 // TestRolloutChoosesImage verifies that a rollout waits for the new image, and uses the kept one only if that fails.
 func TestRolloutChoosesImage(t *testing.T) {
+	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	f := newClusterFixture(t, 1, nil)
 	f.upgradeOperator()

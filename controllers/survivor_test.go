@@ -18,6 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/test/simcluster"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // newSurvivorFixture returns a healthy cluster of three members, and an EtcdRestore with the source Survivor.
@@ -72,6 +73,7 @@ func TestNoSurvivorWithQuorum(t *testing.T) {
 // TestSurvivorSteps verifies that each step rechecks its preconditions, and that the survivor is recorded before its
 // agent receives the request.
 func TestSurvivorSteps(t *testing.T) {
+	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	f, r := newSurvivorFixture(t)
 	f.loseQuorum()

@@ -15,10 +15,12 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestLastUserIsRevoked deletes an EtcdUser and removes spec.auth, as the chart does for its last user.
 func TestLastUserIsRevoked(t *testing.T) {
+	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
 	f := newUsersFixture(t)
 	removeAuth := func() { f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Auth = nil }) }
 	restart := func() {

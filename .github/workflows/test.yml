@@ -1,9 +1,12 @@
-# A pull request gets the stages of .ci/run; main and a release get those of `make test-all`. hack/make/stages.mk lists them.
+# A pull request gets the stages of .ci/run; main and a release get those of `make test-all`. The soak runs each week.
+# hack/make/stages.mk lists them.
 name: test
 on:
   pull_request:
   push:
     branches: [main]
+  schedule:
+  - cron: "17 2 * * 6"
   workflow_call:
 permissions:
   contents: read
@@ -11,7 +14,7 @@ defaults:
   run:
     shell: bash # with pipefail
 concurrency:
-  group: test-${{ github.workflow }}-${{ github.ref }}
+  group: test-${{ github.workflow }}-${{ github.ref }}-${{ github.event_name }}
   cancel-in-progress: true
 jobs:
   stages:
@@ -26,7 +29,7 @@ jobs:
     - id: list
       run: make stages-matrix | sed 's/^/matrix=/' >>"$GITHUB_OUTPUT"
       env:
-        TIERS: ${{ github.event_name == 'pull_request' && 'test test-ci' || 'test-all' }}
+        TIERS: ${{ github.event_name == 'pull_request' && 'test test-ci' || github.event_name == 'schedule' && 'soak' || 'test-all' }}
   make:
     name: ${{ matrix.stage }}
     needs: [stages]
@@ -36,11 +39,14 @@ jobs:
         include: ${{ fromJSON(needs.stages.outputs.matrix) }}
     runs-on: ubuntu-24.04
     continue-on-error: ${{ matrix.optional }}
-    timeout-minutes: 200 # a job that reaches this limit counts as cancelled, even if it is optional, so the step has a lower one
+    timeout-minutes: 360 # a job that reaches this limit counts as cancelled, even if it is optional, so the step has a lower one
+    env:
+      QUORATE_TEST_STRICT: 1
+      SOAK_ROUNDS: 1
     steps:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with:
-        fetch-depth: 0 # lint compares the CRDs with the last tag
+        fetch-depth: 0 # lint compares the CRDs with the last tag, and a test upgrades from it
         persist-credentials: false
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
       with:
@@ -57,8 +63,8 @@ jobs:
     - run: sudo sysctl --ignore --write kernel.apparmor_restrict_unprivileged_userns=0
     - if: matrix.stage == 'test-manifests'
       run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends prometheus
-    - run: ${{ matrix.root && 'sudo env "PATH=$PATH:/usr/sbin:/sbin"' || '' }} make ${{ matrix.stage }}
-      timeout-minutes: ${{ startsWith(matrix.stage, 'e2e') && 190 || 90 }}
+    - run: ${{ matrix.root && 'sudo --preserve-env=QUORATE_TEST_STRICT,SOAK_ROUNDS env "PATH=$PATH:/usr/sbin:/sbin"' || '' }} make ${{ matrix.stage }}
+      timeout-minutes: ${{ startsWith(matrix.stage, 'soak') && 350 || 120 }}
   kind:
     runs-on: ubuntu-24.04
     timeout-minutes: 45

@@ -12,10 +12,12 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/test/realmember"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestArchiveReloadsSecrets replaces all keys and certificates of a running archiver, and restores with only the new ones.
 func TestArchiveReloadsSecrets(t *testing.T) {
+	tier.Declare(t, 10*tier.Seconds)
 	cluster, err := realmember.Start(t.Context(), t.TempDir(), 1)
 	t.Cleanup(cluster.Close)
 	must(t, err)

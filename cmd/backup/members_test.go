@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/test/realmember"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // startFilledMember starts a single member with random keys.
@@ -113,6 +114,7 @@ func TestDamage(t *testing.T) {
 
 // TestBackupYields verifies that the Job sees the load on a real member. The test of package job has the rates.
 func TestBackupYields(t *testing.T) {
+	tier.Declare(t, 10*tier.Seconds)
 	source := startFilledMember(t, 4)
 	for name, op := range map[string]clientv3.Op{"no load": {}, "writes": clientv3.OpPut("k", "v"), "reads": clientv3.OpGet("filled-0")} {
 		ctx, cancel := context.WithCancel(t.Context())

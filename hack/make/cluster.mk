@@ -114,7 +114,6 @@ embedded-member: ## Build the member with another etcd release for the embedded 
 embedded-store: dist/versitygw
 	@mkdir -p $(embedded_images) && ln -sf "$(CURDIR)/$<" $(embedded_images)/e2e-versitygw:e2e
 
-embedded_tests := Create|PodsAskNoMetadataServer|PodDeleted|Scale|ConfigChange|ReplaceLostVolume|RestoreFromVolume
 embedded_test_state := dist/cluster-test
 embedded_test_down := $(embedded_bin)/quorate-cluster --state $(embedded_test_state) down
 embedded_test_kubectl := $(embedded_bin)/kubectl --kubeconfig $(embedded_test_state)/kubeconfig
@@ -124,9 +123,34 @@ embedded_test_kubectl := $(embedded_bin)/kubectl --kubeconfig $(embedded_test_st
 test-demo: embedded-binaries ## Run the demo on a temporary embedded Kubernetes
 	@$(embedded_test_down); trap '$(embedded_test_down)' EXIT; $(MAKE) demo CLUSTER=embedded EMBEDDED_STATE=$(embedded_test_state)
 
-# The default tests use neither the plugin nor the S3 server, so those are built only with RUN.
-.PHONY: test-embedded
-test-embedded: $(gotestsum) embedded-binaries embedded-images $(if $(RUN),bin/kubectl-quorate embedded-store) ## Run end-to-end tests on an embedded Kubernetes; to select tests: RUN=TestHibernate
+# embedded-needs-TRAIT prepares what a trait of test/tier stands for. Most traits need nothing.
+embedded-needs-%: ; @:
+embedded-needs-S3Server: embedded-store
+embedded-needs-Browser: chromium
+embedded-needs-Helm: bin/helm
+embedded-needs-ArgoCD: bin/helm bin/.argocd/crds
+embedded-needs-K9s: bin/k9s
+embedded-needs-Applications: bin/.traefik/bin/traefik dist/weed dist/etcd3/package-lock.json patroni
+
+embedded-needs-FaultyOperator:
+	@go build $(embedded_flags) -tags $(base_tags),faults -o $(embedded_images)/$(notdir $(OPERATOR_IMAGE))-faults ./cmd/operator
+
+embedded-needs-OlderPatch:
+	@for release in $(older_patches); do $(MAKE) embedded-member ETCD_VERSION=$$release; done
+
+embedded-needs-OlderLines:
+	@for line in $(lines); do $(MAKE) embedded-member ETCD_VERSION=$$line; done
+
+# These stages differ only in their tests. With -short, a test asserts no latency.
+embedded_stages := test-embedded e2e-operations e2e-embedded-serial e2e-embedded test-applications
+.PHONY: $(embedded_stages)
+test-embedded: ## Run the main end-to-end tests on an embedded Kubernetes; any others: RUN=TestHibernate
+e2e-operations: ## Run the end-to-end tests of the other operations, and of the main promises, on an embedded Kubernetes
+test-applications: ## Run Traefik, SeaweedFS, Patroni and other clients while the operator changes the cluster, on an embedded Kubernetes; needs root
+test-embedded e2e-operations: e2e_flags := -short
+
+$(embedded_stages): $(gotestsum) embedded-binaries embedded-images bin/kubectl-quorate
+	@needs=$$($(tiers) needs $(if $(RUN),-run '$(RUN)',$@)); $(MAKE) $$(printf 'embedded-needs-%s ' $${needs:-nothing})
 	@go build $(embedded_flags) -o $(embedded_images)/e2e-client:e2e ./test/e2e/client
 	@ln -sf ../etcd $(embedded_images)/e2e-etcd:e2e
 	@GOWORK=off go -C test/linearizability build -o /dev/null .
@@ -134,32 +158,11 @@ test-embedded: $(gotestsum) embedded-binaries embedded-images $(if $(RUN),bin/ku
 		$(MAKE) embedded-up EMBEDDED_STATE=$(embedded_test_state); \
 		$(embedded_test_kubectl) apply -k config/default >/dev/null; \
 		$(embedded_test_kubectl) -n quorate-system rollout status deployment/quorate-operator --timeout 120s; \
-		E2E_KUBECONFIG="$(CURDIR)/$(embedded_test_state)/kubeconfig" GOTESTSUM_FORMAT=testname \
-		$(GOTEST) -tags $(base_tags),e2e ./test/e2e -short -count=1 -timeout 20m -parallel $(E2E_PARALLEL) -run '$(or $(RUN),^Test($(embedded_tests))$$)'
-
-test-embedded: $(if $(findstring Chart,$(RUN))$(findstring Emergency,$(RUN))$(findstring Moved,$(RUN)),bin/helm) $(if $(findstring ArgoCD,$(RUN)),bin/helm bin/.argocd/crds) $(if $(findstring K9s,$(RUN)),bin/k9s)
-test-embedded: $(if $(findstring Applications,$(RUN)),bin/.traefik/bin/traefik dist/weed dist/etcd3/package-lock.json patroni)
-test-embedded: $(if $(findstring ClientLibraries,$(RUN)),dist/etcd3/package-lock.json patroni)
-
-.PHONY: test-applications
-test-applications: ## Run Traefik, SeaweedFS, Patroni and other clients while the operator changes the cluster, on an embedded Kubernetes; needs root
-	@$(MAKE) test-embedded RUN='TestApplications|TestClientLibraries'
-
-.PHONY: test-move
-test-move: ## Move a cluster between two embedded Kubernetes that share a store, and lose each side
-	@$(MAKE) test-embedded RUN=TestMoveBetweenKubernetes
-
-.PHONY: test-second-site
-test-second-site: ## Follow docs/second-site.md on two embedded Kubernetes: a switchover, the way back, a failover, and the old site's return
-	@$(MAKE) test-embedded RUN=TestSecondSite
-
-.PHONY: test-robustness
-test-robustness: ## Run etcd's robustness suite while the operator changes the cluster, on an embedded Kubernetes
-	@$(MAKE) test-embedded RUN=TestRobustness
+		E2E_KUBECONFIG="$(CURDIR)/$(embedded_test_state)/kubeconfig" $(e2e_gotest) $(e2e_flags) $(or $(e2e_named),$(call tests,$@))
 
 .PHONY: test-embedded-nodes
 test-embedded-nodes: $(gotestsum) embedded-binaries embedded-images ## Test the embedded Kubernetes itself: authentication, restarts, clean-up
-	@cd hack/cluster && GOWORK=off QUORATE_CLUSTER_BIN="$(CURDIR)/$(embedded_bin)" $(GOTEST) -count=1 -run '^TestEmbedded' ./test
+	@cd hack/cluster && GOWORK=off QUORATE_CLUSTER_BIN="$(CURDIR)/$(embedded_bin)" $(GOTEST) -count=1 $(call tests,embedded-nodes)
 
 # The local Kubernetes.
 
@@ -177,7 +180,7 @@ local-up: local-machine local-binaries
 
 .PHONY: cluster-test
 cluster-test: local-binaries ## Test the local Kubernetes itself, on temporary clusters
-	@cd hack/cluster && GOWORK=off QUORATE_CLUSTER_BIN="$(call absolute,$(CLUSTER_STATE))/bin" go test -count=1 -timeout 20m -skip '^TestEmbedded' ./test
+	@cd hack/cluster && GOWORK=off QUORATE_CLUSTER_BIN="$(call absolute,$(CLUSTER_STATE))/bin" go test -count=1 -timeout 20m $(call tests,local-nodes)
 
 .PHONY: load-image
 load-image: $(images_dir)/load.tar

@@ -20,10 +20,10 @@ docker-images: docker-check ## Build the four images with Docker and buildx, wit
 
 # The tests use the machine's Docker if it can pull the Dockerfile's base image, and otherwise the stand-ins of hack/standin.
 docker_standin = $(shell docker pull --quiet "golang:$$(sed -n 's/^ARG GO_VERSION=//p' Dockerfile)" >/dev/null 2>&1 || echo hack/standin/run.sh)
-docker_test = $(docker_standin) go test -tags docker -count=1 -timeout 90m -v ./test/docker -run
+docker_test = $(docker_standin) go test -count=1 -timeout 90m -v
 
 test-kind: ## Test the Dockerfile, the demo and the README's commands on kind
-	$(docker_test) TestKind
+	$(docker_test) $(call tests,kind)
 
 test-minikube: ## Test the Dockerfile, the demo and the README's commands on minikube
-	$(docker_test) TestMinikube
+	$(docker_test) $(call tests,minikube)

@@ -1,21 +1,18 @@
-# End-to-end tests on the local Kubernetes: test/e2e.
+# End-to-end tests on the local Kubernetes: test/e2e. cluster.mk has the stages on the embedded one.
 
 RUN ?=
 E2E_PARALLEL ?= 4
-E2E_TIMEOUT ?= 3h
+E2E_TIMEOUT ?= 90m
 
 e2e_env = E2E_KUBECONFIG="$(call absolute,$(CLUSTER_STATE))/kubeconfig"
-e2e_gotest = $(throughput) $(e2e_env) GOTESTSUM_FORMAT=testname $(GOTEST) -tags $(base_tags),e2e ./test/e2e -count=1 -parallel $(E2E_PARALLEL)
+e2e_gotest = GOTESTSUM_FORMAT=testname $(GOTEST) -count=1 -parallel $(E2E_PARALLEL) -timeout $(E2E_TIMEOUT)
+e2e_named = $(if $(RUN),-tags $(base_tags)$(comma)e2e -run '$(RUN)' ./test/e2e)
+comma := ,
 e2e_kubectl = $(CLUSTER_STATE)/bin/kubectl --kubeconfig $(CLUSTER_STATE)/kubeconfig
 e2e_tars := $(images_dir)/operator-faults.tar $(images_dir)/e2e-client.tar $(images_dir)/kube-apiserver.tar $(images_dir)/certmanager.tar \
 	$(images_dir)/versitygw.tar $(images_dir)/e2e-etcd.tar $(images_dir)/e2e-etcd-3.6.tar
 other_etcd_releases := $(filter-out $(ETCD_VERSION),$(etcd_releases))
 e2e_members := $(other_etcd_releases:%=$(images_dir)/member-%.tar)
-# Long tests that other tests cover fully or in part. They run only in `make soak` or with RUN=TestX.
-e2e_long := OlderMinorVersions|ScaleToNine|UpgradePatch|Downgrade37to36|QuorumLossSurvivor|VolumeGrows|BackupBadStore|Retention|OperatorKilled|RestoreInterrupted|Release
-# These tests need exclusive use of the Kubernetes, and mostly wait. `make test-all` runs them in parallel with the stages that do not use it.
-e2e_waiting := EvictionsBehindDNSCache|LargeReadsKillNoMember|RolloutBehindResettingService|NoDefaultStorageClass|HostileMember|InstallYAML|Cordon|NodeRemoved|NodePoolSwap|DrainOfJoiningMember|UnreachableIsNotDead|QuorumLost|NodeStopped|OperatorNodeLost|NodeOutOfService|RolloutWithOneMemberAway|Spread|SpreadSelectsNothing|WakeDisplaced|UninstallWithBackups|PrintedCommandsCureNodes
-e2e_which = $(if $(RUN),-run "$(RUN)",-skip '^Test($(e2e_long))$$')
 # TestCrashSweep writes its results to this file, because the output of a passing test is not shown.
 e2e_sweep := $(images_dir)/crashsweep.json
 e2e_tell_sweep = test ! -f $(e2e_sweep) || { tr -d '{}"' <$(e2e_sweep) | tr ':,' '= '; echo; }
@@ -23,31 +20,30 @@ e2e_tell_sweep = test ! -f $(e2e_sweep) || { tr -d '{}"' <$(e2e_sweep) | tr ':,'
 .PHONY: e2e-prepare
 e2e-prepare: bin/helm bin/k9s bin/.argocd/crds bin/kubectl-quorate bin/prometheus dist/prometheus-config patroni chromium e2e-install e2e-certmanager
 
-.PHONY: e2e
-e2e: $(gotestsum) e2e-prepare ## Run the end-to-end tests on the local Kubernetes; one of them: make e2e RUN=TestCreate
+# e2e-serial has the tests that need the Kubernetes for themselves, and e2e-parallel the others.
+.PHONY: e2e e2e-serial e2e-parallel
+e2e: ## Run the end-to-end tests that need real kubelets, on the local Kubernetes; any test: make e2e RUN=TestCreate
+	@$(MAKE) e2e-serial $(if $(RUN),,e2e-parallel)
+
+e2e-serial e2e-parallel: $(gotestsum) e2e-prepare
 	@rm -f $(e2e_sweep)
 	@$(QUORATE_CLUSTER) tune throughput
-	@$(e2e_gotest) -timeout $(E2E_TIMEOUT) $(e2e_which)
+	@$(throughput) $(e2e_env) $(e2e_gotest) $(or $(e2e_named),$(call tests,$@))
 	@$(e2e_tell_sweep)
 
-# For CI: tests of docs/promises.md that assert no latency, and the only images that they need.
-e2e_promises := ConfigChange|SecondOperator|ReplaceLostVolume|AllPodsDeleted|RecoverFromSurvivor|BootstrappedOnce
-e2e_promises := $(e2e_promises)|UnreachableIsNotDead|NameTaken|BackupEncrypted|PlaintextRefused|PodsAskNoMetadataServer
-e2e_promises_tars := $(patsubst %,$(images_dir)/%.tar,operator member backup e2e-client versitygw)
+# local-needs-TRAIT prepares what a trait of test/tier stands for, so that CI builds only that. The other stages prepare everything.
+local-needs-%: ; @:
+local-needs-S3Server: e2e-stores
+local-needs-Helm: bin/helm
+
+e2e_base_tars := $(patsubst %,$(images_dir)/%.tar,operator member backup e2e-client)
 
 .PHONY: e2e-promises
-e2e-promises: $(gotestsum) local-up $(e2e_promises_tars) ## Run the end-to-end tests of the main promises on the local Kubernetes
-	@$(QUORATE_CLUSTER) load $(e2e_promises_tars)
-	@$(MAKE) e2e-operator
+e2e-promises: $(gotestsum) local-up $(e2e_base_tars) bin/kubectl-quorate ## Run the tests of operations and of the main promises that need real kubelets
+	@$(QUORATE_CLUSTER) load $(e2e_base_tars)
+	@needs=$$($(tiers) needs $@); $(MAKE) $$(printf 'local-needs-%s ' $$needs) e2e-operator
 	@$(QUORATE_CLUSTER) tune throughput
-	@$(e2e_gotest) -timeout 20m -run '^Test($(e2e_promises))$$'
-
-# The two stages of `make test-all`.
-.PHONY: e2e-serial
-e2e-serial: e2e_which = -run '^Test($(e2e_waiting))$$'
-.PHONY: e2e-parallel
-e2e-parallel: e2e_which = -skip '^Test($(e2e_long)|$(e2e_waiting))$$'
-e2e-serial e2e-parallel: e2e
+	@$(throughput) $(e2e_env) $(e2e_gotest) $(call tests,$@)
 
 # TestExplorerControlPlane needs the control-plane node, which exposes the control plane's etcd.
 .PHONY: e2e-images
@@ -149,26 +145,21 @@ $(images_dir)/versitygw.tar: dist/versitygw | images-tool
 SOAK_ROUNDS ?= 5
 SOAK_IPV6_STATE ?= dist/cluster-ipv6
 
-.PHONY: soak
-soak: ## Run for hours: repeated end-to-end tests in random order, a fault at every write, IPv6; SOAK_ROUNDS=5
-	@$(call run_stages,cluster-test soak-race soak-explore soak-fuzz soak-restore e2e-prepare soak-e2e soak-forced soak-sweep soak-ipv6)
-
 .PHONY: soak-race
-soak-race: race_packages := ./internal/... ./controllers/...
-soak-race: test-race
+soak-race: $(gotestsum) kubernetes-programs
+	@$(race_gotest) $(call tests,race-all)
 
-# Each round shuffles the tests by a seed that go test prints: -shuffle=SEED repeats it.
+# Runs every test that can run on real kubelets. Each round shuffles them by a seed that go test prints: -shuffle=SEED repeats it.
 .PHONY: soak-e2e
-soak-e2e:
+soak-e2e: e2e-prepare
 	@for round in $$(seq 1 $(SOAK_ROUNDS)); do \
 		echo "round $$round of $(SOAK_ROUNDS)"; \
-		$(e2e_env) \
-			go test -tags $(base_tags),e2e ./test/e2e -count=1 -timeout $(E2E_TIMEOUT) -parallel $(E2E_PARALLEL) -shuffle=on -run "$(RUN)"; \
+		$(e2e_env) go test -count=1 -timeout 5h -parallel $(E2E_PARALLEL) -shuffle=on $(or $(e2e_named),$(call tests,$@)); \
 	done
 
 # Force-deletes pods while a client writes, ten times.
 .PHONY: soak-forced
-soak-forced:
+soak-forced: e2e-prepare
 	@rm -f .images/forcedelete.jsonl
 	@$(e2e_env) go test -tags $(base_tags),e2e ./test/e2e -count=10 -timeout 40m -run '^TestForceDeleted$$'
 
@@ -179,7 +170,7 @@ soak-restore:
 
 # Injects three faults at each write of each scenario: the write fails, its response is lost, or the operator crashes after it.
 .PHONY: soak-sweep
-soak-sweep: ## Inject faults at every write of the operator (crash sweep); takes an hour; part of soak
+soak-sweep: e2e-prepare ## Inject faults at every write of the operator (crash sweep); takes an hour; part of soak
 	@QUORATE_SWEEP=all $(e2e_env) \
 		go test -tags $(base_tags),e2e ./test/e2e -count=1 -timeout 4h -parallel $(E2E_PARALLEL) -run '^TestCrashSweep$$'
 	@$(e2e_tell_sweep)

@@ -5,6 +5,7 @@ VERSION ?= v0.1.0
 etcd_releases := $(shell awk '/^[0-9.]+ published/ { print $$1 }' internal/lib/etcd/releases.txt | sort -t. -k1,1n -k2,2n -k3,3n)
 ETCD_VERSION ?= $(lastword $(etcd_releases))
 override ETCD_VERSION := $(lastword $(ETCD_VERSION) $(filter $(ETCD_VERSION).%,$(etcd_releases)))
+older_patches = $(filter-out $(ETCD_VERSION),$(filter $(basename $(ETCD_VERSION)).%,$(etcd_releases)))
 OPERATOR_IMAGE ?= ghcr.io/quorate/operator:$(VERSION)
 MEMBER_IMAGE ?= ghcr.io/quorate/member:$(VERSION)-etcd$(ETCD_VERSION)
 BACKUP_IMAGE ?= ghcr.io/quorate/backup:$(VERSION)

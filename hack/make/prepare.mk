@@ -17,7 +17,7 @@ release-prepare-check: release-settings
 
 .PHONY: check-etcd-patches
 check-etcd-patches: ## Fail if the Go module proxy has a newer patch of a supported etcd line
-	@go test -tags $(base_tags),goproxy -count=1 -timeout 10m -run '^TestEtcdPatchesAreNewest$$' ./internal/lib/etcd
+	@go test -count=1 -timeout 10m $(call tests,patches)
 
 .PHONY: upstream-defects
 upstream-defects: ## List the defects of etcd and gRPC-Go that have no upstream report, with their tests

@@ -133,9 +133,7 @@ release-github:
 
 .PHONY: test-release
 test-release: $(gotestsum) $(release_tools)/cosign $(release_tools)/crane $(release_tools)/syft bin/helm ## Test the release process with stub binaries: build, push to a registry, verify
-	@cd hack/tools/bundle && GOWORK=off $(GOTEST) -count=1 .
-	@cd hack/tools/crdcompat && GOWORK=off $(GOTEST) -count=1 .
-	@cd hack/tools/release && GOWORK=off $(GOTEST) -count=1 -timeout 30m .
+	@cd hack/tools && GOWORK=off $(GOTEST) -count=1 -timeout 30m $(call tests,release)
 
 %/cosign.key: | $(release_tools)/cosign
 	@mkdir -p $(@D)

@@ -126,3 +126,42 @@ both: ; @test -f tested || { touch tested; $(download_error); echo '=== FAIL: p 
 		}
 	}
 }
+
+// TestStagesAreRemembered verifies that a tier continues where it has failed, and starts again when a file has changed.
+func TestStagesAreRemembered(t *testing.T) {
+	const makefile = `
+good: ; @echo good >>dist/runs
+bad: ; @echo bad >>dist/runs; test -f dist/repaired
+editing: ; @echo editing >>dist/runs; test ! -f dist/edits || echo edited >>source
+`
+	script, err := filepath.Abs("stages.sh")
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	shell := func(command string) string {
+		t.Helper()
+		cmd := exec.CommandContext(t.Context(), "bash", "-ec", command)
+		cmd.Dir, cmd.Env = dir, append(os.Environ(), "STAGES="+script, "MAKEFILE="+makefile, "REMEMBER_IN=dist/passed")
+		output, err := cmd.CombinedOutput()
+		if err != nil {
+			t.Fatalf("%s: %v\n%s", command, err, output)
+		}
+		return strings.Join(strings.Fields(string(output)), " ")
+	}
+	shell(`git init --quiet && mkdir dist && echo /dist >.gitignore && echo "$MAKEFILE" >Makefile`)
+
+	for _, step := range []struct{ change, wantRuns string }{
+		{"true", "failed good bad editing"},
+		{"touch dist/repaired", "bad"},
+		{"true", ""},
+		{"echo new >source", "good bad editing"},
+		{"echo other >source && touch dist/edits", "good bad editing"},
+		{"echo other >source", "editing"},
+	} {
+		runs := shell(step.change + `; : >dist/runs; "$STAGES" tier good bad editing >/dev/null 2>&1 || echo failed; cat dist/runs`)
+		if runs != step.wantRuns {
+			t.Fatalf("after %q: got %q, want %q", step.change, runs, step.wantRuns)
+		}
+	}
+}

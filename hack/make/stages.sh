@@ -2,12 +2,29 @@
 # Makes each stage of a tier, continues after a failure, and lists the results and the failed tests. Logs go to dist/logs/TIER.
 #
 #   stages.sh TIER STAGE...     an argument "a b | c d" runs a and then b, at the same time as c and then d
+#
+# With REMEMBER_IN=DIRECTORY, a stage runs only if it has not yet passed for the present content of all files that git does not ignore.
 set -euo pipefail
 
 export logs=dist/logs/$1
 tier=$1
 shift
-rm -rf "$logs" && mkdir -p "$logs"
+[[ -n ${REMEMBER_IN:-} ]] || rm -rf "$logs"
+mkdir -p "$logs" && : >"$logs/results"
+
+# The stages themselves must not inherit it: they may run another tier.
+export remembered=${REMEMBER_IN:-}
+unset REMEMBER_IN
+
+# Prints the file that stands for a passed stage, or nothing. A copy of the index keeps git's own unchanged.
+mark_of() {
+  [[ -n $remembered ]] || return 0
+  local index tree
+  index=$(mktemp)
+  cp "$(git rev-parse --git-path index)" "$index" 2>/dev/null || rm "$index"
+  tree=$(export GIT_INDEX_FILE=$index && git add --all && git write-tree) && echo "$remembered/$tree/$1"
+  rm -f "$index"
+}
 
 # These patterns match the download errors of Go, apt, npm, micromamba and curl.
 module_url='https?://[^ ]+/(@|lookup/|tile/|sumdb/)[^ ]+'
@@ -29,9 +46,14 @@ show_progress() {
 }
 
 run_stages() {
-  local stage started log result
+  local stage started log result mark
   for stage; do
-    started=$SECONDS log=$logs/$stage.log
+    started=$SECONDS log=$logs/$stage.log mark=$(mark_of "$stage")
+    if [[ -f $mark ]]; then
+      printf '  %-22s %5d s  %s\n' "$stage" "$(<"$mark")" "passed in an earlier run" >>"$logs/results"
+      continue
+    fi
+
     # Go tries each download only once, and a first build has thousands. After a download error, a stage gets up to three
     # attempts, unless a test has failed.
     for _ in 1 2 3; do
@@ -43,9 +65,14 @@ run_stages() {
       result="FAILED: a download failed. Check the network and GOPROXY; see $log"
     done
     printf '  %-22s %5d s  %s\n' "$stage" $((SECONDS - started)) "$result" >>"$logs/results"
+
+    # A stage proves nothing about files that have changed while it ran.
+    if [[ $result == passed && -n $mark && $mark == "$(mark_of "$stage")" ]]; then
+      mkdir -p "$(dirname "$mark")" && echo $((SECONDS - started)) >"$mark"
+    fi
   done
 }
-export -f show_progress run_stages
+export -f mark_of show_progress run_stages
 
 # Unlike background jobs, the children of xargs exit on Ctrl-C.
 for group; do
@@ -56,7 +83,7 @@ echo
 cat "$logs/results"
 grep '^FLAKY ' /dev/null "$logs"/*.log || true
 if grep -q FAILED "$logs/results"; then
-  grep '^=== FAIL: ' /dev/null "$logs"/*.log || true
+  awk '/FAILED/ { print $NF }' "$logs/results" | xargs grep '^=== FAIL: ' /dev/null || true
   echo "make $tier failed after $SECONDS s. To repeat the failed stages: make$(awk '/FAILED/ { printf " %s", $1 }' "$logs/results")"
   exit 1
 fi

@@ -22,6 +22,10 @@ govulncheck := bin/govulncheck-$(GOVULNCHECK_VERSION)
 # Takes the arguments of `go test`. A target that uses it depends on $(gotestsum).
 GOTEST := GOTESTSUM="$(CURDIR)/$(gotestsum)" "$(CURDIR)/hack/make/gotest.sh"
 
+# $(call tests,SELECTION) stands for the arguments with which `go test` runs a selection of hack/tiers/stages.go.
+tiers = go -C "$(CURDIR)" run ./hack/tiers
+tests = $$($(tiers) args $(1))
+
 # $(call go_install,PACKAGE,VERSION) builds a binary as the target.
 go_install = echo "building $(notdir $(1)) $(2)" && GOBIN="$(CURDIR)/bin/.install" go install $(1)@$(2) && mv bin/.install/$(notdir $(1)) $@
 

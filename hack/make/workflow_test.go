@@ -17,12 +17,6 @@ import (
 
 const repositoryRoot = "../.."
 
-// outsideTiers lists the test targets that belong to no tier, each with the reason.
-var outsideTiers = map[string]string{
-	"test-kind":     "the job kind runs the demo on the runner's own kind and Docker",
-	"test-minikube": "it needs minikube, or large stand-ins",
-}
-
 type workflowStep struct {
 	Run string
 	Env map[string]string
@@ -40,7 +34,7 @@ type matrixEntry struct {
 }
 
 // TestWorkflowsRunEveryStage verifies that GitHub runs the stages of .ci/run for a pull request, and those of
-// `make test-all` for main and for a release, and that every test target is one of them.
+// `make test-all` for main and for a release, and the soak on a schedule. Every test target must be in a tier.
 func TestWorkflowsRunEveryStage(t *testing.T) {
 	var workflow struct{ Jobs map[string]workflowJob }
 	if err := yaml.Unmarshal([]byte(readFile(t, ".github/workflows/test.yml")), &workflow); err != nil {
@@ -53,15 +47,16 @@ func TestWorkflowsRunEveryStage(t *testing.T) {
 	}
 	steps := workflow.Jobs["stages"].Steps
 	listStep := steps[len(steps)-1]
-	tiers := regexp.MustCompile(`== 'pull_request' && '(.+)' \|\| '(.+)'`).FindStringSubmatch(listStep.Env["TIERS"])
+	tiers := regexp.MustCompile(`== 'pull_request' && '(.+)' \|\| .* == 'schedule' && '(.+)' \|\| '(.+)'`).FindStringSubmatch(listStep.Env["TIERS"])
 	if tiers == nil {
 		t.Fatalf("TIERS does not depend on the event: %q", listStep.Env["TIERS"])
 	}
 
-	var onGitHub []string
+	inTiers := append(stagesOf(t, []string{"test-docker"}), "test-docker")
 	for workflowTiers, localTiers := range map[string][]string{
 		tiers[1]: findAll(`(?m)^timeout .* make (\S+)$`, readFile(t, ".ci/run")),
-		tiers[2]: {"test-all"},
+		tiers[2]: {"soak"},
+		tiers[3]: {"test-all"},
 	} {
 		var got []string
 		for _, entry := range computeMatrix(t, listStep, workflowTiers) {
@@ -73,10 +68,10 @@ func TestWorkflowsRunEveryStage(t *testing.T) {
 		if want := stagesOf(t, localTiers); len(want) == 0 || !slices.Equal(got, want) {
 			t.Errorf("GitHub runs %v, but %v run %v", got, localTiers, want)
 		}
-		onGitHub = append(append(onGitHub, got...), localTiers...)
+		inTiers = slices.Concat(inTiers, got, localTiers)
 	}
 	for _, target := range findAll(`(?m)^  (test-\S+)`, runInRoot(t, nil, "make help")) {
-		if !slices.Contains(onGitHub, target) && outsideTiers[target] == "" {
+		if !slices.Contains(inTiers, target) {
 			t.Errorf("no tier has %s: add it to hack/make/stages.mk", target)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/test/docs"
+	"github.com/quorate/quorate/test/tier"
 )
 
 const repoRoot, testDate = "../..", "2030-01-31"
@@ -25,7 +26,7 @@ func newCheckout(t *testing.T) checkout {
 	t.Helper()
 	list, err := exec.Command("git", "-C", repoRoot, "ls-files", "--cached", "--others", "--exclude-standard").Output()
 	if err != nil {
-		t.Skip("this is no git repository:", err)
+		tier.Lacks(t, "this is no git repository: %v", err)
 	}
 	c := checkout{t, t.TempDir()}
 	for path := range strings.SplitSeq(strings.TrimSpace(string(list)), "\n") {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/member/volume"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // mountEnv makes the test binary mount a tmpfs on the directory in this variable, and wait until it is killed.
@@ -34,14 +35,14 @@ func newBoundedVolume(t *testing.T) string {
 	mountPoint := t.TempDir()
 	holder, err := tryLaunch(t, Command{Path: os.Args[0], Env: []string{mountEnv + "=" + mountPoint}, Unshare: true})
 	if err != nil {
-		t.Skipf("this machine allows no user namespaces: %v", err)
+		tier.Lacks(t, "this machine allows no user namespaces: %v", err)
 	}
 	exited := make(chan error, 1)
 	go func() { exited <- holder.Wait() }()
 	dir := fmt.Sprintf("/proc/%d/root%s", holder.Pid, mountPoint)
 	waitFor(t, "the mount", func() bool {
 		if len(exited) > 0 {
-			t.Skipf("this machine allows no mounts in user namespaces: %s", holder.ErrOut)
+			tier.Lacks(t, "this machine allows no mounts in user namespaces: %s", holder.ErrOut)
 		}
 		space, _ := volume.ReadSpace(dir)
 		return space.Size == boundedVolumeBytes

@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/history"
 	"github.com/quorate/quorate/internal/member/server"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // jsonPaths lists every method that a member serves, with its path in the JSON API if it has one. Before you add a method, decide in
@@ -96,6 +97,7 @@ func (p *pod) listMethods() map[string]grpc.MethodInfo {
 // TestEveryMethodIsBounded sends each method messages that are too large, calls that never end, and streams that are never read.
 // It does not run in parallel, because it measures the heap of the process.
 func TestEveryMethodIsBounded(t *testing.T) {
+	tier.Declare(t, 10*tier.Seconds)
 	m := newSharedMemberOver(t, false, withSettings("max-request-bytes=65536"), func(c *server.Config) { c.CallerMemory = 4 * testShare })
 	methods := m.listMethods()
 	for method := range methods {

@@ -12,6 +12,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 const (
@@ -48,23 +50,30 @@ func (w honestWorkload) dir() string { return "/" + w.user + "/app" }
 // TestHonestWorkloads verifies that ordinary applications get no error from the member's protections. Their concurrency is
 // so moderate that plain etcd gives them none either. The test is not parallel, because other tests would use up the deadlines.
 func TestHonestWorkloads(t *testing.T) {
-	for _, database := range []string{"fresh", "aged"} {
-		t.Run(database, func(t *testing.T) {
-			m := newSharedMember(t)
-			for _, w := range honestWorkloads {
-				m.addUser(w.user)
-				if database == "aged" {
-					addDeletedKeys(t, m.root, w.dir()+"/", w.deletedKeys)
-				}
-			}
-			if !testing.Short() {
-				for _, w := range honestWorkloads {
-					t.Run(w.user, func(t *testing.T) { m.runWorkloads(t, w) })
-				}
-			}
-			t.Run("together", func(t *testing.T) { m.runWorkloads(t, honestWorkloads...) })
-		})
+	tier.Declare(t, 10*tier.Seconds, tier.MainPath, tier.FullSpeed)
+	runHonestWorkloads(t, func(*sharedMember, honestWorkload) {})
+}
+
+// TestHonestWorkloadsWithTombstones is TestHonestWorkloads on a database that has many deleted keys, which every range pays for.
+func TestHonestWorkloadsWithTombstones(t *testing.T) {
+	tier.Declare(t, 10*tier.Seconds, tier.FullSpeed)
+	runHonestWorkloads(t, func(m *sharedMember, w honestWorkload) { addDeletedKeys(t, m.root, w.dir()+"/", w.deletedKeys) })
+}
+
+func runHonestWorkloads(t *testing.T, prepare func(*sharedMember, honestWorkload)) {
+	t.Helper()
+	m := newSharedMember(t)
+	for _, w := range honestWorkloads {
+		m.addUser(w.user)
+		prepare(m, w)
 	}
+
+	if !testing.Short() {
+		for _, w := range honestWorkloads {
+			t.Run(w.user, func(t *testing.T) { m.runWorkloads(t, w) })
+		}
+	}
+	t.Run("together", func(t *testing.T) { m.runWorkloads(t, honestWorkloads...) })
 }
 
 // addDeletedKeys leaves count tombstones below prefix. The names are random, like the lease IDs in the keys of a lock.

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/quorate/quorate/internal/member/volume"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestIncomingSnapshotIsFlushedEarly lets etcd's own code receive a database in parts. The kernel or another process may flush
@@ -39,7 +40,7 @@ func TestIncomingSnapshotIsFlushedEarly(t *testing.T) {
 	waitFor(t, "20 parts to be flushed", func() bool {
 		var pages unix.Cachestat_t
 		if err := unix.Cachestat(uint(f.Fd()), &unix.CachestatRange{}, &pages, 0); err != nil {
-			t.Skipf("cachestat needs Linux 6.5: %v", err)
+			tier.Lacks(t, "cachestat needs Linux 6.5: %v", err)
 		}
 		if pages.Dirty == 0 {
 			flushes++

@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/volume"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // writeJoinRecord writes the record that remains if a member is killed after its authorization to join became durable.
@@ -152,6 +153,7 @@ func describeProgress(d volume.Disk) string {
 // TestJoinKilledAtAnyTime verifies that a learner joins although it is killed repeatedly, from before its
 // authorization until it has caught up.
 func TestJoinKilledAtAnyTime(t *testing.T) {
+	tier.Declare(t, 10*tier.Seconds)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		keys, size int

@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // newMember creates the next pod of the cluster, with an empty volume.
@@ -182,6 +183,7 @@ func TestJoinFromSnapshot(t *testing.T) {
 // TestJoinByALargeDatabase verifies that etcd is not restarted if a restart would take longer than waiting, and that
 // the learner can still be promoted immediately.
 func TestJoinByALargeDatabase(t *testing.T) {
+	tier.Declare(t, 10*tier.Seconds)
 	t.Parallel()
 	voter, p, req := newClusterWithLearner(t)
 	putKeysParallel(t, voter, 1+server.QuickRestartBytes/100_000, 100_000)
@@ -204,6 +206,7 @@ func TestJoinByALargeDatabase(t *testing.T) {
 // TestJoinByALargeDatabaseThatLoadsQuickly verifies that etcd is restarted for a large database that loads quickly. A
 // race inside etcd decides whether the restart is needed.
 func TestJoinByALargeDatabaseThatLoadsQuickly(t *testing.T) {
+	tier.Declare(t, 10*tier.Seconds)
 	t.Parallel()
 	voter, p, req := newClusterWithLearner(t)
 	putKeysParallel(t, voter, 1+server.QuickRestartBytes/100_000, 100_000)

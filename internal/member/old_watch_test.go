@@ -20,11 +20,13 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 
 	"github.com/quorate/quorate/internal/lib/history"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestOldWatch verifies that a watch from an old revision gets what etcd would give, and that its user pays for what cannot
 // be skipped. It does not run in parallel, because it measures the allocations of the process.
 func TestOldWatch(t *testing.T) {
+	tier.Declare(t, 10*tier.Seconds)
 	t.Run("same responses as etcd", testSameWatchResponses)
 	m := newSharedMember(t)
 	early, slow := m.addUser("early"), m.addUser("slow")

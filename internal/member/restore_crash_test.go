@@ -18,6 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/member/restore"
 	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/member/volume"
+	"github.com/quorate/quorate/test/tier"
 )
 
 const restoreEnv = "MEMBER_TEST_RESTORE"
@@ -78,6 +79,7 @@ func (spec restoreSpec) stageAndAuthorize(agent *Member, volumeID string) error 
 // change. After each kill, the snapshot is complete or absent, and the data is usable or absent. The final retry must
 // restore all data.
 func TestRestoreKilledAtEachChange(t *testing.T) {
+	tier.Declare(t, 10*tier.Seconds)
 	t.Parallel()
 	s := newSnapshot(t)
 	file := s.writeFile(t)

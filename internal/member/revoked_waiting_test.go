@@ -15,14 +15,15 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc/metadata"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestRevokedWhileWaiting verifies that a request acts with the users as they are then, and that only a change of its own user fails it.
 func TestRevokedWhileWaiting(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]func(*testing.T){
-		"for the share": testRevokedInShare, "for a lock": testRevokedAtLock, "on a lagging follower": testRevokedAdministrator,
-		"other users change": testOtherUsersChange,
+		"for a lock": testRevokedAtLock, "on a lagging follower": testRevokedAdministrator, "other users change": testOtherUsersChange,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -33,9 +34,12 @@ func TestRevokedWhileWaiting(t *testing.T) {
 
 const invalidToken = "invalid auth token"
 
-func testRevokedInShare(t *testing.T) {
+// TestRevokedWhileWaitingForShare is TestRevokedWhileWaiting for requests that wait for their user's share of time.
+func TestRevokedWhileWaitingForShare(t *testing.T) {
+	tier.Declare(t, 10*tier.Seconds, tier.MainPath, tier.FullSpeed)
+	t.Parallel()
 	m := newSharedMember(t)
-	costly, token := txnOf(m.compareLargeValue("/blue/k", 200), clientv3.OpGet("/blue/secret")), m.logIn("blue")
+	costly, token := txnOf(m.compareLargeValue("/blue/k", 50), clientv3.OpGet("/blue/secret")), m.logIn("blue")
 	var finished, refused atomic.Int64
 	var senders sync.WaitGroup
 	for range 40 {

@@ -12,10 +12,13 @@ import (
 	"go.etcd.io/etcd/client/v3/concurrency"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 	"golang.org/x/sync/errgroup"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestTimeShare verifies that the writes of others do not wait for the queue of one user's costly requests, and that none of them fails.
 func TestTimeShare(t *testing.T) {
+	tier.Declare(t, 10*tier.Seconds, tier.FullSpeed)
 	t.Parallel()
 	for name, test := range map[string]func(*testing.T, *sharedMember){
 		"costly comparisons":     testCostlyComparisons,
@@ -116,6 +119,7 @@ func testLargeLease(_ *testing.T, m *sharedMember) {
 
 // TestOrdinaryBatches verifies that a user other than root can send what applications send.
 func TestOrdinaryBatches(t *testing.T) {
+	tier.Declare(t, 10*tier.Seconds, tier.MainPath, tier.FullSpeed)
 	t.Parallel()
 	m := newSharedMember(t)
 	putKey(t, m.blue, "/blue/leader", "me")

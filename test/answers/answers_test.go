@@ -22,6 +22,7 @@ import (
 
 	"github.com/quorate/quorate/test/realetcd"
 	"github.com/quorate/quorate/test/realmember"
+	"github.com/quorate/quorate/test/tier"
 )
 
 const password = "secret"
@@ -75,6 +76,7 @@ func (c caller) listRequests() []request {
 
 // TestSameAnswersAsEtcd fails unless differences.txt has exactly the answers that differ, each with a reason.
 func TestSameAnswersAsEtcd(t *testing.T) {
+	tier.Declare(t, 60*tier.Seconds)
 	grpclog.SetLoggerV2(grpclog.NewLoggerV2(io.Discard, io.Discard, io.Discard)) // The gateways log each stream that a client closes.
 	explained := readDifferences(t)
 	var found []difference

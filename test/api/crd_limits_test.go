@@ -21,6 +21,8 @@ import (
 	"k8s.io/apimachinery/pkg/version"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 // The API server's limits for the estimated cost of all CEL expressions of a CRD, and of one expression.
@@ -29,6 +31,7 @@ const maxCRDCost, maxExpressionCost = 100_000_000, 10_000_000
 // TestCRDLimits verifies that client-side `kubectl apply` can install each CRD, and reports how much of the API server's limits
 // each uses. It also writes the report to the file in QUORATE_CRD_REPORT.
 func TestCRDLimits(t *testing.T) {
+	tier.Declare(t, 2*tier.Seconds, tier.OldestKubernetes)
 	var report strings.Builder
 	fmt.Fprintf(&report, "Use of the limits, with costs as Kubernetes %s estimates them:\n", readServerVersion(t))
 	table := tabwriter.NewWriter(&report, 0, 0, 3, ' ', 0)

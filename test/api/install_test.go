@@ -12,6 +12,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 const operatorAccount = "system:serviceaccount:quorate-system:quorate-operator"
@@ -92,6 +94,7 @@ func runAuthCanI(t *testing.T, request string) string {
 
 // TestSamples verifies that the API server accepts every sample.
 func TestSamples(t *testing.T) {
+	tier.Declare(t, 2*tier.Seconds, tier.OldestKubernetes)
 	namespace := createNamespace(t, "samples")
 	mustKubectl(t, "", "apply", "-n", namespace, "-k", filepath.Join(repoRoot, "config", "samples"))
 }

@@ -119,22 +119,6 @@ func listTests(t *testing.T) map[string]bool {
 	return known
 }
 
-// TestSelectedTestsExist verifies the lists of tests in the Makefile, because go test ignores a name that matches nothing.
-func TestSelectedTestsExist(t *testing.T) {
-	known := listTests(t)
-	lists := regexp.MustCompile(`(?m)^(\w+_tests|e2e_long|e2e_waiting|e2e_promises) := (.*)$`).FindAllStringSubmatch(readMakefiles(t), -1)
-	if len(lists) == 0 {
-		t.Fatal("found no list of tests")
-	}
-	for _, list := range lists {
-		for name := range strings.SplitSeq(list[2], "|") {
-			if !strings.HasPrefix(name, "$") && !known["Test"+name] {
-				t.Errorf("%s selects Test%s, which does not exist", list[1], name)
-			}
-		}
-	}
-}
-
 // TestTestsExist verifies that every test and story file mentioned in the documentation exists.
 func TestTestsExist(t *testing.T) {
 	known := listTests(t)

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/internal/lib/admission"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // admissionCase describes a replacement of pods. Two old pods request 256Mi each, then quotas and a LimitRange are
@@ -76,6 +77,7 @@ var admissionCases = []admissionCase{
 
 // TestAdmissionAgrees verifies that admission.Checker correctly predicts whether Kubernetes accepts replacement pods.
 func TestAdmissionAgrees(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	for _, tc := range admissionCases {
 		t.Run(tc.name, func(t *testing.T) {

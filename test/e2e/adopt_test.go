@@ -6,11 +6,13 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestAdopt verifies that an EtcdCluster that is deleted and re-created with fewer or more replicas adopts the
 // existing etcd cluster, and then scales it to the new size.
 func TestAdopt(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("demo", 3)

@@ -17,11 +17,13 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestAdoptManyBackups adopts the hourly backups of 100 days from a store with latency, and then lets retention delete them. Each takes one
 // Job. One backup is exempted here, and one as another Kubernetes would. The test logs how long each step takes.
 func TestAdoptManyBackups(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server)
 	const count = 2400
 	ns := newNamespace(t)
 	st := ns.startStore("store")

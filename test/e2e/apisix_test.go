@@ -18,11 +18,13 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestAPISIX verifies the requests that APISIX sends, with the EtcdUser of docs/client-examples.md. One
 // watch reports all changes. After the member restarts, the token is still valid, and a new watch resumes at the last revision.
 func TestAPISIX(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 1, withAuth(v1alpha1.AuthEnabled))
 	c.create(readClientRow(t, "APISIX").newUser(t, "apisix", true))

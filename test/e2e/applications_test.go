@@ -15,15 +15,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestApplications verifies that real applications, configured as in docs/client-examples.md, keep working while the operator
 // changes their cluster. Each runs once with TLS, and once with a password over plaintext. None is restarted, and none is logged out.
 // Interruptions are logged but not asserted, because they depend on the machine's load.
 func TestApplications(t *testing.T) {
-	if !isEmbeddedKubernetes(t) || os.Geteuid() != 0 {
-		t.Skip("needs root, and Services that are reachable from this process: run make test-applications")
-	}
+	tier.Declare(t, tier.Unmeasured, tier.Loopback, tier.Root, tier.Applications)
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())
 	c := ns.createReadyCluster("demo", 3, withAuth(v1alpha1.AuthEnabled), func(o *v1alpha1.EtcdCluster) {

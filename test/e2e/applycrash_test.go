@@ -18,11 +18,13 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestLogCrashesEtcd verifies both ways back from a log entry on which every member panics. The EtcdRestore that the
 // condition names recovers every earlier write, including one that was only in the log. A backup can be restored too.
 func TestLogCrashesEtcd(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())

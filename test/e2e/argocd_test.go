@@ -19,10 +19,12 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/freeport"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestArgoCD syncs, upgrades and deletes Applications with Argo CD's real controller, which prunes and deletes in the foreground.
 func TestArgoCD(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.ArgoCD)
 	t.Parallel()
 	crds := testEnv.repoPath("bin/.argocd/crds")
 	files := "--filename=" + crds + "/application-crd.yaml," + crds + "/appproject-crd.yaml"

@@ -11,11 +11,13 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestBackupAuthor verifies that the permission to create EtcdBackups can neither export the data of an external etcd, nor delete
 // the backups of a schedule.
 func TestBackupAuthor(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	s.apply(s.storeManifest("main", protectedByKeys), s.storeManifest("scratch"), clusterManifest("storeName: main"))

@@ -14,11 +14,13 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestManualBackupIsProtected verifies that backups from the plugin and from a manifest get the encryption and the signature of
 // the cluster's store, so that they neither leak data nor stop a disaster recovery.
 func TestManualBackupIsProtected(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	manifests := []string{s.storeManifest("main", protectedByKeys), clusterManifest("storeName: main", continueFromStore), scheduleManifest()}
@@ -55,6 +57,7 @@ func TestManualBackupIsProtected(t *testing.T) {
 // TestKeyRotation verifies that no backup is lost when a store gets keys, and when those are rotated. The schedule backs up at
 // once each time. A backup from before the keys is used only with consent.
 func TestKeyRotation(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	protectedStore, etcdCluster := s.storeManifest("main", protectedByKeys), clusterManifest("storeName: main", continueFromStore)

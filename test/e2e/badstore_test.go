@@ -15,12 +15,14 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/storeserver"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestBackupBadStore verifies that a backup fails with a reason and advice if its store is full, read-only, too slow,
 // or goes down during the upload, and that a new backup completes after the repair. A cluster does not bootstrap from
 // a backup while the store is down, or on a volume without enough space. The failing cases run concurrently.
 func TestBackupBadStore(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())

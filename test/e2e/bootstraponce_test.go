@@ -10,12 +10,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestBootstrappedOnce verifies that a cluster is not bootstrapped again when its EtcdCluster is deleted, one volume
 // is lost, and the same manifest is reapplied. The remaining volumes resume the cluster, and the empty one joins as a
 // new member.
 func TestBootstrappedOnce(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Promise)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("demo", 3)

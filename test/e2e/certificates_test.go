@@ -10,11 +10,13 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestLeafRotation verifies that certificates due for renewal are reissued, and that members load them without a
 // restart. New client connections never fail meanwhile, with either the old or the new client certificate.
 func TestLeafRotation(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator(withFlag("--secret-interval=1s"))

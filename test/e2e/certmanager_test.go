@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // newCertManagerObject returns an unstructured cert-manager object, which avoids a dependency on cert-manager's Go module.
@@ -45,6 +46,7 @@ func caIssuerSpec(secret string) map[string]any {
 // condition names the Certificate and the spec field, and no pod is created. Then the cluster forms, clients can use
 // their Secret, and members load a renewed certificate without a restart.
 func TestCertManager(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator(withFlag("--secret-interval=1s"))

@@ -20,11 +20,13 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestClientCertificateExpiry connects two clients whose certificates then pass their renewal. Only the one that does not load its
 // new certificate is reported, and both keep working. The test signs the certificates itself, because the shortest validity is an hour.
 func TestClientCertificateExpiry(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 1)
 	secret := &corev1.Secret{}

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 const (
@@ -25,9 +27,7 @@ const (
 // TestClientLibraries verifies that the examples for Node.js, Go and Python in docs/client-examples.md keep writing, keep two leases, and
 // receive every event of a watch while `kubectl quorate restart` restarts all members.
 func TestClientLibraries(t *testing.T) {
-	if !isEmbeddedKubernetes(t) || os.Geteuid() != 0 {
-		t.Skip("needs root, and Services that are reachable from this process: run make test-applications")
-	}
+	tier.Declare(t, tier.Unmeasured, tier.Loopback, tier.Root, tier.Applications)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	p := c.newFakePod(hostNode)

@@ -25,11 +25,13 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestClusterChart installs, upgrades and uninstalls the chart of one cluster. A second installation finds the data, and
 // restores an encrypted backup of the first. Removing the last user revokes it, in an upgrade and between two installations.
 func TestClusterChart(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Helm)
 	t.Parallel()
 	ns := newNamespace(t)
 	chart, c := testEnv.repoPath("charts/etcd-cluster"), &cluster{ns, "demo"}
@@ -76,6 +78,7 @@ func TestClusterChart(t *testing.T) {
 
 // TestClusterChartExamples connects with the scheme, the Service and the Secret that the values for each application name.
 func TestClusterChartExamples(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Helm)
 	t.Parallel()
 	ns, chart := newNamespace(t), testEnv.repoPath("charts/etcd-cluster")
 	kubectl(t, "-n", ns.name, "apply", "-f", chart+"/examples/mayastor-network-policy.yaml", "--dry-run=server")
@@ -115,6 +118,7 @@ func TestClusterChartExamples(t *testing.T) {
 
 // TestClusterChartRootPassword follows docs/bitnami-values.md, and logs in as root over HTTP after the users have changed.
 func TestClusterChartRootPassword(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Helm)
 	t.Parallel()
 	ns := newNamespace(t)
 	c, page := &cluster{ns, "demo"}, ns.loadDocPage("docs/bitnami-values.md")
@@ -132,6 +136,7 @@ func TestClusterChartRootPassword(t *testing.T) {
 
 // TestClusterChartProduction runs the Helm commands and the checklist of docs/production.md.
 func TestClusterChartProduction(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server, tier.Helm)
 	t.Parallel()
 	s, guide, dir := installProductionChart(t)
 	s.writeKeysWith(s.waitForUser("orders").dial(0), "/orders", 10)

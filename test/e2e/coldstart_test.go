@@ -23,11 +23,13 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestVolumesFromSnapshots verifies a namespace that is restored from older snapshots of its volumes, under its own name. All
 // objects are new, so the operator remembers nothing. No client ever sees a revision twice.
 func TestVolumesFromSnapshots(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.StartOnCopies, tier.S3Server)
 	t.Parallel()
 	t.Run("without a store", testSnapshotsWithoutStore)
 	t.Run("restore from the store", func(t *testing.T) {
@@ -233,6 +235,7 @@ func (c *cluster) assertNewTimeline(lost lostWrites) {
 // TestColdStartWithoutWitnesses verifies that members which all restart serve within 30 seconds while the operator or the store
 // is down. They keep their cluster ID and revisions, and need nobody afterwards.
 func TestColdStartWithoutWitnesses(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server)
 	t.Parallel()
 	for name, takeAway := range map[string]func(*site, *operator) (bringBack func()){
 		"operator": func(_ *site, op *operator) func() {

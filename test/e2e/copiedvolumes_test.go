@@ -22,12 +22,14 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestCopiedVolumes verifies that a copy of a cluster's volumes and Secrets in another namespace does not harm the
 // running original. No copied member starts, and the original loses no member or write. The procedure that the
 // condition recommends creates a separate cluster from the copied data.
 func TestCopiedVolumes(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	dir := t.TempDir() // created first, so that it is removed last
 	original, staging := newNamespace(t), newNamespace(t)

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestSilentCorruption verifies that a member is replaced when a byte of a value changes on its disk, which etcd does
@@ -19,6 +20,7 @@ import (
 // twice is replaced, even if the follower restarts in between. A single member cannot be compared, and its backup
 // reports that.
 func TestSilentCorruption(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator(withFlag("--compare-interval=5s"))

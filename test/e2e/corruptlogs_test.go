@@ -23,12 +23,14 @@ import (
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestCorruptLogs verifies recovery when one member misses writes and the WALs of the other two are then corrupted,
 // while their databases hold every write. The stale member is not chosen as the survivor, and no volume is deleted.
 // The EtcdRestore that the condition recommends recovers every write. The same holds for a single-member cluster.
 func TestCorruptLogs(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createCluster("demo", 3, func(c *v1alpha1.EtcdCluster) {

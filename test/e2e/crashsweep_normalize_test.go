@@ -8,11 +8,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestNormalizeIDs verifies that normalizeObjects treats all IDs alike, including an ID that has only digits or looks
 // like a number with an exponent.
 func TestNormalizeIDs(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	normalizePVC := func(clusterID, member string) map[string][]string {
 		return normalizeObjects([]client.Object{&corev1.PersistentVolumeClaim{

@@ -18,10 +18,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestCreate verifies that an EtcdCluster with three members or with one becomes a working etcd cluster.
 func TestCreate(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.MainPath, tier.Create)
 	t.Parallel()
 	t.Run("three", func(t *testing.T) {
 		t.Parallel()

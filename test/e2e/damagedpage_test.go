@@ -9,10 +9,13 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestReplaceDamagedPage verifies that a member is replaced if one block in the middle of its database is lost.
 func TestReplaceDamagedPage(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	keys := c.writeKeysWith(c.dial(c.memberName(1)), "before", 200)

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // dashboard holds the variables and the queries of a Grafana dashboard.
@@ -33,6 +34,7 @@ type dashboard struct {
 // TestDashboards verifies that every dashboard query returns data and that a stalled cluster fires its alert. A real
 // Prometheus scrapes the operator and the members, configured from config/monitoring by the Prometheus operator's code.
 func TestDashboards(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.S3Server)
 	t.Parallel()
 	ns := newNamespace(t)
 	server := ns.startPrometheus()

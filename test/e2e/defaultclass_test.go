@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 const defaultClassAnnotation = "storageclass.kubernetes.io/is-default-class"
@@ -16,6 +17,7 @@ const defaultClassAnnotation = "storageclass.kubernetes.io/is-default-class"
 // TestNoDefaultStorageClass verifies that a PVC without a StorageClass is reported, and that the cluster starts once a
 // default class exists. It is not parallel, because it unsets the default class for all tests.
 func TestNoDefaultStorageClass(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	restore := unsetDefaultClass(t)
 	ns := newNamespace(t)
 	c := ns.createCluster("demo", 1)
@@ -26,6 +28,7 @@ func TestNoDefaultStorageClass(t *testing.T) {
 
 // TestMisspelledStorageClass verifies that a cluster forms once its StorageClass is corrected.
 func TestMisspelledStorageClass(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createCluster("demo", 3, withStorageClass("fsat"))
 	c.waitForStalled("NoStorageClass", `"fsat"`)
@@ -35,6 +38,7 @@ func TestMisspelledStorageClass(t *testing.T) {
 
 // TestRemovedStorageClass verifies that a cluster forms on the default StorageClass once a wrong one is removed.
 func TestRemovedStorageClass(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createCluster("demo", 1, withStorageClass("fsat"))
 	c.waitForStalled("NoStorageClass", `"fsat"`)

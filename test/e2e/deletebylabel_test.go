@@ -16,11 +16,13 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestDeleteEverythingByLabel verifies that deleting all PVCs and pods of a healthy cluster only restarts it. It then
 // runs both commands of a refusal.
 func TestDeleteEverythingByLabel(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Promise)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("demo", 3)
@@ -88,6 +90,7 @@ func (c *cluster) waitForProtection() {
 // TestDeleteByLabel verifies that no write is lost when the clean-up command for a deleted cluster hits a running one
 // whose PVCs are not protected.
 func TestDeleteByLabel(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	t.Run("with the CAs", testDeleteByLabelHeals)
 	t.Run("without the CAs", testDeleteByLabelRescue)

@@ -11,11 +11,13 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestRestoreOfDeletedData verifies that a cluster without a schedule stops counting a backup whose data an EtcdRestore has not found
 // or found damaged, and counts it again once a restore has read it.
 func TestRestoreOfDeletedData(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	s.apply(s.storeManifest("main", protectedByKeys))

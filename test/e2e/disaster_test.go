@@ -13,12 +13,14 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestDisasterTwice verifies that the same manifests and two Secrets, in any order, start an empty cluster on the first day, and
 // bring back the newest encrypted and signed backup each time that the namespace is lost. A store whose object is missing, or whose
 // server is down, does not count as empty. The backups from before the disasters stay usable without their EtcdBackups.
 func TestDisasterTwice(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	backupStore, etcdCluster := s.storeManifest("main", protectedByKeys), clusterManifest("storeName: main", continueFromStore)

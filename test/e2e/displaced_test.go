@@ -12,12 +12,14 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestWakeDisplaced verifies that a cluster regains quorum by itself when a PVC is deleted during hibernation and the
 // new pod occupies the node that another member's volume is bound to. All nodes are cordoned during the wake-up, so
 // that the test can bind that pod before the scheduler binds any.
 func TestWakeDisplaced(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	keys, before, contestedNode := c.writeKeys("before", 20), c.identities(), c.pod(c.memberName(1)).Spec.NodeName
 	c.update(withHibernated(true))

@@ -12,11 +12,14 @@ import (
 	"go.etcd.io/etcd/client/v3/concurrency"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestEvictionsBehindDNSCache evicts a follower, and then the leader as soon as the budget allows it, as an upgrade of the nodes does.
 // DNS meanwhile has the follower's former address, to which the third member would forward renewals once that follower leads.
 func TestEvictionsBehindDNSCache(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	const rounds, sessions, sessionSeconds = 10, 8, 5
 	cacheDNSFor30Seconds(t)
 	c := newNamespace(t).createReadyCluster("demo", 3)

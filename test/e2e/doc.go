@@ -1,5 +1,5 @@
-// Package e2e tests Quorate's promises on a real Kubernetes cluster. `make e2e` starts the cluster and runs the suite;
-// `make e2e RUN=TestName` runs one test.
+// Package e2e tests Quorate's promises on whole clusters. Each test begins with tier.Declare, and runs on the embedded Kubernetes
+// unless it declares tier.Kubelets. `make test-embedded RUN=TestName` runs one there, and `make e2e RUN=TestName` on real kubelets.
 //
 // Each test has its own namespace and connects to etcd as a user does: with the Secret <name>-client-tls, either
 // through a forwarded port or from a pod through the client Service. Tests that stop nodes or change shared resources

@@ -10,11 +10,14 @@ import (
 	"testing"
 
 	"filippo.io/age"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestDownloadBackup verifies that an encrypted backup can be compared with its cluster, and downloaded after the
 // cluster was deleted. Damaged data leaves no file.
 func TestDownloadBackup(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	key, err := age.GenerateX25519Identity()

@@ -17,11 +17,13 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestDrain verifies a drain of the leader's node. The PodDisruptionBudget allows one eviction but not a second,
 // clients lose no write, and the member returns when its node is uncordoned.
 func TestDrain(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	v := c.chooseVictim()
 	before := c.identities()
@@ -52,6 +54,7 @@ func TestDrain(t *testing.T) {
 // TestDrainDuringRemoval verifies that no other member can be evicted once a healthy member is removed for
 // replacement, although the removed member's pod stays ready for a moment.
 func TestDrainDuringRemoval(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	before, etcdClient := c.identities(), c.dial(c.memberName(0))

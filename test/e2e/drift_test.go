@@ -21,11 +21,13 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestDrift verifies that deleted objects are re-created and modified objects are reverted, without restarting a
 // member. A lost CA of a formed cluster is never replaced, and restoring its Secret resolves the problem.
 func TestDrift(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator(withFlag("--secret-interval=1s"))

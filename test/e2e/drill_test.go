@@ -16,12 +16,14 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestDrill verifies that a drill restores a schedule's newest backup into a temporary cluster, finds the data equal,
 // reports the duration, and deletes the cluster. The drill fails with an explanation if the stored data is damaged, or
 // if data and manifest were replaced by another backup.
 func TestDrill(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server)
 	t.Parallel()
 	ns := newNamespace(t)
 	st := ns.startStore("store")

@@ -16,10 +16,11 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/config/crd"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // pinnedEarlierCommit is the earlier build until there is a release. Its newest patch of etcd must still be published.
-const pinnedEarlierCommit = "f64397c65309660e89f898d129a258913ef638a1"
+const pinnedEarlierCommit = "7a328cfdc516b23a7e707312573e786d15b9e621"
 
 const (
 	// earlierVersion starts the version that `make e2e-earlier` gives the earlier build.
@@ -33,6 +34,7 @@ const (
 //
 // It is not parallel, because it replaces the CRDs.
 func TestUpgradeFromEarlierBuild(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.UpgradeOperator, tier.Kubelets, tier.Helm)
 	oldChart := filepath.Join(buildCommit(t, findEarlierCommit(t)), "charts/quorate")
 	uninstallQuorate(t)
 	r := newNamespace(t).newHelmRelease("quorate")
@@ -73,7 +75,7 @@ func findEarlierCommit(t *testing.T) string {
 	}
 	commit = cmp.Or(os.Getenv("QUORATE_UPGRADE_FROM"), commit)
 	if _, err := tryCommand("git", "-C", testEnv.root, "cat-file", "-e", commit+"^{commit}"); err != nil {
-		t.Skipf("the upgrade is NOT tested, because this clone lacks the commit %s. Run `git fetch --unshallow --tags`, or set QUORATE_UPGRADE_FROM", commit)
+		t.Fatalf("this clone lacks the commit %s. Run `git fetch --unshallow --tags`, or set QUORATE_UPGRADE_FROM", commit)
 	}
 	return commit
 }

@@ -17,11 +17,13 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/test/docs"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestEmergencyPage runs every command of docs/emergency.md in the situation that the page describes, and checks the data afterwards.
 // It fails if it runs a command that the page lacks, or if the page has one that it has not run.
 func TestEmergencyPage(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.S3Server, tier.Helm)
 	t.Parallel()
 	page, err := docs.LoadPage(testEnv.repoPath(), "docs/emergency.md")
 	must(t, err)
@@ -206,7 +208,7 @@ func (e *emergency) raiseQuota() {
 	c.fillDatabase(1000)
 	assertContains(e.t, e.run("kubectl quorate usage demo"), "filled/")
 	size := "2Gi"
-	if isEmbeddedKubernetes(e.t) { // It does not expand volumes.
+	if testEnv.isEmbedded { // It does not expand volumes.
 		size = "1Gi"
 	}
 	e.replace("25Gi", size, "12Gi", "64Mi")

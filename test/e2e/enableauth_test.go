@@ -11,11 +11,13 @@ import (
 	"k8s.io/client-go/informers"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestEnableAuth verifies that turning authentication on does not disturb clients with NAME-client-tls. No write fails or
 // is lost, no member restarts, and a kube-apiserver still watches and compacts. Any other certificate loses its open watch.
 func TestEnableAuth(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("store", 3)
 	pod := c.newAPIServerPod()

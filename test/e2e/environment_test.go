@@ -34,6 +34,8 @@ type environment struct {
 	config     *rest.Config
 	kubeconfig string
 	root       string
+	// isEmbedded is true if pods are processes on this host. TestMain sets it.
+	isEmbedded bool
 }
 
 // newEnvironment connects with E2E_KUBECONFIG, or with the kubeconfig of this checkout's local cluster. It never reads
@@ -70,7 +72,7 @@ func newEnvironment() (*environment, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &environment{c, clientset, config, path, root}, nil
+	return &environment{WithWatch: c, clientset: clientset, config: config, kubeconfig: path, root: root}, nil
 }
 
 // findRepoRoot returns the repository's root. It relies on `go test` running tests in their package directory.

@@ -22,6 +22,7 @@ import (
 	"github.com/quorate/quorate/internal/explorer"
 	"github.com/quorate/quorate/internal/explorer/kubevalue"
 	"github.com/quorate/quorate/test/chromium"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // controlPlaneTarget is the explorer's name for the etcd of the Kubernetes control plane.
@@ -30,6 +31,7 @@ const controlPlaneTarget = "control-plane"
 // TestExplorerControlPlane verifies the explorer against the control plane's etcd, from a pod on the control plane
 // node. All values except Secrets are readable, writes are rejected, and a Deployment's changes appear live.
 func TestExplorerControlPlane(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.Browser)
 	t.Parallel()
 	ns := newNamespace(t)
 	// The pod equals the one in config/explorer/kubeadm except for the certificate directory; the plugin's tests check

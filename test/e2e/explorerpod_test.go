@@ -16,11 +16,13 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"github.com/quorate/quorate/test/chromium"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestExplorerPod verifies that the multi-user explorer in config/explorer shows a cluster only to users with
 // permission to read its keys.
 func TestExplorerPod(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.Browser)
 	t.Parallel()
 	ns, c := newNamespace(t), sharedCluster(t)
 	pod := ns.deployExplorer()

@@ -10,11 +10,13 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestExternalBackup backs up an etcd by its endpoint and a Secret alone. The backups pass a drill, work with the
 // plugin, and begin an EtcdCluster.
 func TestExternalBackup(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("demo", 1)

@@ -14,11 +14,13 @@ import (
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestFirstDayAsks takes the production sample through its first day, and then through a disaster with a mistyped prefix. The
 // manifest from git has the first day's annotation. The cluster must not start empty, and its first advice must find the data.
 func TestFirstDayAsks(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.RecoverFromBucket, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	s.name = "production"

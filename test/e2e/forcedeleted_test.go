@@ -17,6 +17,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestForceDeleted verifies that pods can be force-deleted under load, so that the old and the new process overlap on
@@ -24,6 +25,7 @@ import (
 // keeps its ID and volume, no acknowledged write is lost, and no recovery from a survivor starts although the policy
 // allows it.
 func TestForceDeleted(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, func(c *v1alpha1.EtcdCluster) {
 		c.Spec.QuorumLoss.Policy, c.Spec.QuorumLoss.After = v1alpha1.QuorumLossSurvivor, &v1alpha1.Duration{Duration: 10 * time.Second}

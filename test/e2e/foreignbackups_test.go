@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestForeignBackups verifies that clusters and schedules with equal names can share a store. Retention does not
@@ -17,6 +18,7 @@ import (
 // by UID. A cluster that is re-created without its volumes is a different cluster: a restore by location lists both
 // timelines and requires a choice.
 func TestForeignBackups(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server)
 	t.Parallel()
 	ns, otherNS := newNamespace(t), newNamespace(t)
 	st := ns.startStore("store")

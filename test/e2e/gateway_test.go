@@ -10,12 +10,14 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestGateway verifies that curl can use clusters of every etcd minor version through the client Service, with TLS and
 // in plaintext, over HTTP/1.1 and HTTP/2. A watch closes cleanly when its member is drained, and later requests
 // succeed. With etcd authentication enabled, curl authenticates with a token.
 func TestGateway(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.OlderLines)
 	t.Parallel()
 	ns := newNamespace(t)
 	tlsCluster := ns.createCluster("demo", 1)

@@ -20,12 +20,14 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestStatusForGitOps verifies the kstatus result of every kind after each change. Flux and Helm use kstatus: they
 // wait for Current and abort on Failed. An object must be InProgress until all work is done, become Current once, and
 // be Failed only if a user must intervene.
 func TestStatusForGitOps(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server, tier.OlderPatch)
 	t.Parallel()
 	ns := newNamespace(t)
 	recorder := ns.startKstatusRecorder()

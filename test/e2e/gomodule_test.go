@@ -8,10 +8,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestCreateFromGo verifies that the example in docs/go.md creates a cluster and exits when the cluster is ready.
 func TestCreateFromGo(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns, dir := newNamespace(t), t.TempDir()
 	source, binary := filepath.Join(dir, "create.go"), filepath.Join(dir, "create")

@@ -16,11 +16,13 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestHibernate verifies that hibernation stops all pods together and keeps the PVCs and Secrets, and that the same
 // cluster wakes up with the same data. Spec changes made during hibernation are applied after the wake-up.
 func TestHibernate(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	keys, before, o := c.writeKeys("before", 20), c.identities(), c.waitForReady()

@@ -13,6 +13,8 @@ import (
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 const hostedPage = "docs/hosted-control-planes.md"
@@ -20,6 +22,7 @@ const hostedPage = "docs/hosted-control-planes.md"
 // TestHostedControlPlanes verifies that two kube-apiservers share an EtcdCluster with the manifests and flags of
 // hostedPage. Neither needs or can read a key outside its prefix, etcd compacts, and removing one leaves the other working.
 func TestHostedControlPlanes(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	t.Parallel()
 	c := &cluster{newNamespace(t), "tenants"}
 	smaller := strings.NewReplacer("replicas: 3", "replicas: 1", "size: 20Gi", "size: 1Gi", "retention: 5m", "retention: 10s")

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/test/hostile"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestHostileMember verifies that malicious members cannot harm the operator or other tenants. One tenant replaces the
@@ -23,6 +24,7 @@ import (
 //
 // It is not parallel, so that other tests do not affect the operator's memory.
 func TestHostileMember(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	tenant, otherTenant := newNamespace(t), newNamespace(t)
 	otherTenant.grantMetricsAccess("collector")
 	token := otherTenant.createServiceAccount("collector")

@@ -10,11 +10,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestResizeInPlace verifies that resources and labels are changed on running pods. A request that no node can satisfy
 // restarts no member, and reverting the spec resolves the problem.
 func TestResizeInPlace(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	before := c.identities()
@@ -56,6 +58,7 @@ func TestResizeInPlace(t *testing.T) {
 // TestResizeBeyondQuota verifies that a member keeps its pod when a quota rejects the resize, because it would reject
 // a new pod too.
 func TestResizeBeyondQuota(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.createMemberQuota(1)
@@ -74,6 +77,7 @@ func TestResizeBeyondQuota(t *testing.T) {
 // TestQuotaAfterThePod verifies that a member keeps its pod when a quota created later would reject the next pod, even
 // one that is no larger.
 func TestQuotaAfterThePod(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("demo", 1, withSmallRequests)
@@ -91,6 +95,7 @@ func TestQuotaAfterThePod(t *testing.T) {
 // TestResizeBeyondLimitRange verifies that a member keeps its pod when its new request or limit exceeds a LimitRange's
 // maximum, which is also the default limit.
 func TestResizeBeyondLimitRange(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(&corev1.LimitRange{Name: "small", Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{

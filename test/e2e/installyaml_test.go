@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestInstallYAML verifies that install.yaml alone installs Quorate, and that applying it again changes nothing.
@@ -16,6 +17,7 @@ import (
 //
 // It is not parallel, because it removes the operator that other tests use.
 func TestInstallYAML(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	manifests := buildInstallYAML(t)
 	uninstallQuorate(t)
 	installQuorate(t, "-f", manifests)

@@ -6,15 +6,18 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // testEnv is the Kubernetes cluster that all tests share.
@@ -26,6 +29,9 @@ func TestMain(m *testing.M) {
 	if testEnv, err = newEnvironment(); err == nil {
 		err = checkPrerequisites(testEnv)
 	}
+	if err == nil {
+		err = markMissingNeeds(testEnv)
+	}
 	if err != nil {
 		fmt.Fprintf(os.Stderr, "e2e: %v\n", err)
 		os.Exit(2)
@@ -33,6 +39,27 @@ func TestMain(m *testing.M) {
 	code := m.Run()
 	deleteSharedCluster()
 	os.Exit(code)
+}
+
+// markMissingNeeds finds out which Kubernetes this is, so that a test that needs the other one fails at once.
+func markMissingNeeds(e *environment) error {
+	ctx, cancel := context.WithTimeout(context.Background(), shortTimeout)
+	defer cancel()
+	pods := &corev1.PodList{}
+	if err := e.List(ctx, pods, client.InNamespace(systemNamespace)); err != nil {
+		return fmt.Errorf("list the operator's pods: %w", err)
+	}
+
+	e.isEmbedded = slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool {
+		_, isProcess := embeddedPID(&p)
+		return isProcess
+	})
+	if e.isEmbedded {
+		tier.MarkMissing(tier.Kubelets, "Run it with: make e2e RUN=NAME")
+	} else {
+		tier.MarkMissing(tier.Loopback, "Run it with: make test-embedded RUN=NAME")
+	}
+	return nil
 }
 
 // checkPrerequisites checks that Kubernetes, the CRDs and the operator are available. Its error names the command to run.

@@ -18,11 +18,13 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/test/cure"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestHistoryNeverFills verifies the default, with authentication on. A steady writer never reaches the quota, a burst
 // that does is recovered from, and live keys cause a warning whose advice ends it.
 func TestHistoryNeverFills(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, withBackendQuota("16Mi"), withAuth(v1alpha1.AuthEnabled))
 	before, client, value := c.identities(), c.client(), strings.Repeat("v", 32<<10)
@@ -72,6 +74,7 @@ func TestHistoryNeverFills(t *testing.T) {
 // TestNoSpace verifies that the status reports a database that old revisions fill. Once the spec allows compaction, etcd accepts
 // writes again without a restart.
 func TestNoSpace(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, withBackendQuota("16Mi"), withCompaction(v1alpha1.CompactNever))
 	before := c.identities()
@@ -87,6 +90,7 @@ func TestNoSpace(t *testing.T) {
 
 // TestRestoreAboveQuota recovers with a manifest that lacks a later increase of the quota. The status must say so before a write fails.
 func TestRestoreAboveQuota(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())
@@ -108,6 +112,7 @@ func TestRestoreAboveQuota(t *testing.T) {
 
 // TestDefragment verifies that the members are defragmented one at a time, the leader last, while clients write.
 func TestDefragment(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, func(o *v1alpha1.EtcdCluster) {
 		o.Spec.Maintenance.Defragmentation = v1alpha1.Defragmentation{
@@ -152,6 +157,7 @@ func TestDefragment(t *testing.T) {
 
 // TestCordon verifies that leadership moves away from a cordoned node without a restart.
 func TestCordon(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	before, leader := c.identities(), c.waitForReady().Status.Leader
 	node := c.pod(leader).Spec.NodeName

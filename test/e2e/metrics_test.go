@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // metricsPort is where the operator serves its metrics, over TLS.
@@ -26,6 +27,7 @@ const metricsPort = 8443
 // TestMetrics verifies that the operator serves metrics only to clients that the API server authenticates and
 // authorizes, and that they include each cluster's series.
 func TestMetrics(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := sharedCluster(t)
 	ns := newNamespace(t)

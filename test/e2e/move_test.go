@@ -23,11 +23,13 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestMoveFromBitnami follows docs/move.md under an application that keeps its address, its password, its watch and its lock.
 // Revisions, users and the names of single pods stay, also after the steps for Helm in docs/after-move.md. The source runs etcd 3.6.
 func TestMoveFromBitnami(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.Helm)
 	t.Parallel()
 	m := newBitnamiMove(t, bitnamiChart(), withFastReadiness)
 	app, oldHash := m.startApplicationPod(oldName), m.hashAtRevision(m.source, "the source", m.written)
@@ -66,6 +68,7 @@ func TestMoveFromBitnami(t *testing.T) {
 // TestMoveFromSubchart follows the steps for a subchart in docs/after-move.md. The application keeps its connections and its lock.
 // The printed manifest then changes nothing that matters, as when a GitOps tool applies it. The repair needs no StatefulSet.
 func TestMoveFromSubchart(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.Helm)
 	t.Parallel()
 	m := newBitnamiMove(t, writeParentChart(t), strings.ReplaceAll(withFastReadiness, "readinessProbe", "etcd.readinessProbe"))
 	app := m.startApplicationPod(oldName)
@@ -112,6 +115,7 @@ func (c *cluster) assertUsersAndRevisionsMoved(revision int64) {
 // TestMoveControlPlane moves an etcd with TLS under a real kube-apiserver, which keeps its address and its certificate.
 // The API server lists nothing again, so a watch of its client stays open and gets every event.
 func TestMoveControlPlane(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	t.Parallel()
 	ns := newNamespace(t)
 	file := ns.writeClusterFile(newEtcdCluster("demo", 1, func(o *v1alpha1.EtcdCluster) { o.Spec.TLS.SecretRefs = ns.createTLSSecretsForMove() }))

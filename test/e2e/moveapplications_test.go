@@ -4,21 +4,19 @@ package e2e
 
 import (
 	"errors"
-	"os"
 	"testing"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/test/storeserver"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestApplicationsMove moves an etcd with passwords under the applications of TestApplications. None is restarted or reconfigured, and
 // Patroni keeps its lock. The client that stands for APISIX is left out, because it does not log in again, as the preview says.
 func TestApplicationsMove(t *testing.T) {
-	if !isEmbeddedKubernetes(t) || os.Geteuid() != 0 {
-		t.Skip("needs root, and Services that are reachable from this process: run make test-applications")
-	}
+	tier.Declare(t, tier.Unmeasured, tier.Loopback, tier.Root, tier.Applications)
 	ns := newNamespace(t)
 	ns.startPlainEtcd()
 	old := &cluster{ns, "old"}

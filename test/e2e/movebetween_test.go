@@ -24,6 +24,7 @@ import (
 	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
 	"github.com/quorate/quorate/test/storeserver"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestMoveBetweenKubernetes moves a cluster to the same name in a second Kubernetes. Both back up and archive to one store.
@@ -31,9 +32,7 @@ import (
 //
 // The test is not parallel, because it points testEnv at one Kubernetes or the other.
 func TestMoveBetweenKubernetes(t *testing.T) {
-	if !isEmbeddedKubernetes(t) {
-		t.Skip("needs two Kubernetes whose pods reach each other: run make test-move")
-	}
+	tier.Declare(t, tier.Unmeasured, tier.Loopback, tier.S3Server)
 	s := newSite(t)
 	manifests := []string{s.storeManifest("main", protectedByKeys), scheduleManifest(archiveEverySecond), clusterManifest("storeName: main", continueFromStore)}
 	s.apply(manifests...)
@@ -89,6 +88,7 @@ func TestMoveBetweenKubernetes(t *testing.T) {
 // TestMoveBack moves a cluster to another namespace, and back under its old name with the commands that its status and the plugin print.
 // Its clients keep their CA, although the old cluster would delete that with its volumes.
 func TestMoveBack(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	home, away := &cluster{newNamespace(t), "demo"}, &cluster{newNamespace(t), "demo"}
 	home.create(newEtcdCluster(home.name, 1, func(o *v1alpha1.EtcdCluster) { o.Spec.Storage.WhenDeleted = v1alpha1.RetentionDelete }))

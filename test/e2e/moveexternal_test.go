@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // importerRole has the permissions that docs/kubectl-quorate.md lists for import --external.
@@ -38,6 +39,7 @@ subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: importer}]
 // TestMoveExternal moves an etcd that the plugin knows only by a Secret, as a user who has rights only in the namespace. The target opens
 // only after that user has stopped the source. The manifest can be applied afterwards, and the new cluster is refused as an external source.
 func TestMoveExternal(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.applyText(importerRole)

@@ -21,10 +21,12 @@ import (
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestMoveInterrupted verifies that at most one side accepts writes, and that a lock has at most one owner, wherever a move is interrupted.
 func TestMoveInterrupted(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	for name, test := range map[string]func(*interruptedMove){
 		"continue": (*interruptedMove).testContinue, "cancel": (*interruptedMove).testCancel, "undo": (*interruptedMove).testUndo,

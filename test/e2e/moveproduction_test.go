@@ -13,10 +13,12 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestMoveIntoProductionSample verifies that what the command says about the sample's authentication is what happens to the clients.
 func TestMoveIntoProductionSample(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Move)
 	t.Parallel()
 
 	t.Run("source with authentication", func(t *testing.T) {

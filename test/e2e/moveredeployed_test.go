@@ -20,11 +20,13 @@ import (
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestMoveSurvivesRedeployment deploys the old release again after a move whose objects lack the label for the admission policy, as
 // those of an earlier release do. The cluster reports that, and the command in its message repairs it.
 func TestMoveSurvivesRedeployment(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.Helm)
 	t.Parallel()
 	for name, test := range map[string]func(*testing.T){
 		"upgrade": testUpgradeAfterMove, "rollback": testRollbackAfterMove, "ephemeral": testWritableSourceAfterMove,

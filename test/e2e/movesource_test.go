@@ -35,7 +35,7 @@ var (
 func (ns *namespace) readPlainEtcd() string {
 	ns.t.Helper()
 	manifests := readTestdata(ns.t, "plain-etcd.yaml")
-	if isEmbeddedKubernetes(ns.t) { // Its pods share the network of the host.
+	if testEnv.isEmbedded { // Its pods share the network of the host.
 		return strings.ReplaceAll(manifests, "0.0.0.0", "$(POD_IP)")
 	}
 	return manifests

@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // serverSide is Helm 4's default only until a release was upgraded with likeHelm3.
@@ -25,6 +26,7 @@ const serverSide = "--server-side=true"
 // TestMovedSourceStaysDown verifies that Helm cannot revert a move, that each documented way on and back still works, and that --yes
 // does not give up an old etcd that has accepted writes. TestMovePolicy in test/api has the other kinds of updates.
 func TestMovedSourceStaysDown(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Helm)
 	t.Parallel()
 	for name, test := range map[string]func(*testing.T){
 		"undo and uninstall": testUndoAndUninstall, "subchart": testSubchartAfterRefusal, "without volumes": testScaledSourceWithoutVolumes,

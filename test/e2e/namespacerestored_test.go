@@ -15,12 +15,14 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestNamespaceRestored verifies objects that come back without status, UID and owner, as with Velero. Backups mean
 // their old data, and the plugin lists them while no object exists. A later, empty cluster reports them. No stored backup is deleted
 // or made again.
 func TestNamespaceRestored(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server)
 	t.Parallel()
 	ns := newNamespace(t)
 	st := ns.startStore("store")

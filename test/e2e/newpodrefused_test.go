@@ -13,11 +13,13 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestNewPodRefused verifies that a restart, a rollout and a restore do not stop the only member while newer
 // admission rules would reject its next pod. The rollout continues once the rules allow the pod.
 func TestNewPodRefused(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("demo", 1, withSmallRequests)
@@ -52,6 +54,7 @@ func TestNewPodRefused(t *testing.T) {
 // TestReplacementWouldBeRefused verifies that the requested replacement of a healthy member waits until Kubernetes
 // would accept its new pod and PVC.
 func TestReplacementWouldBeRefused(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("demo", 3, withSmallRequests)
@@ -71,6 +74,7 @@ func TestReplacementWouldBeRefused(t *testing.T) {
 
 // TestRestoreWouldBeRefused verifies that the member keeps serving while Kubernetes would reject a later step of a restore.
 func TestRestoreWouldBeRefused(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())
@@ -105,6 +109,7 @@ func TestRestoreWouldBeRefused(t *testing.T) {
 // TestValidationPodMatchesMember verifies that a rollout, including its validation pod, succeeds when admission
 // requires every pod to have a label from spec.podTemplate and a minimum of memory.
 func TestValidationPodMatchesMember(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.createLimitRange("{type: Container, min: {memory: 64Mi}, default: {memory: 1Gi}}")

@@ -17,11 +17,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestNodeRemoved verifies that the leader is replaced on another node under a new ID when its node is removed
 // permanently, with its volumes and its Node object.
 func TestNodeRemoved(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	c := newNamespace(t).createReadyCluster("demo", 3, withNodeSharing)
 	v := c.chooseVictim()
 	before := c.identities()
@@ -74,6 +76,7 @@ func (c *cluster) ordinal(member string) int {
 // accepting writes, and the condition names the annotation that declares the member lost. When the partition heals,
 // the member catches up under its old ID. When it is declared lost, it is removed and returns under a new ID.
 func TestUnreachableIsNotDead(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Promise, tier.Kubelets)
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	v := c.chooseVictim()
 	before := c.identities()
@@ -114,6 +117,7 @@ func (c *cluster) assertUnchanged(before identities) {
 // TestQuorumLost verifies that the cluster reports the loss of quorum when two of three nodes lose power, and that the
 // operator deletes, removes and restarts nothing until they return.
 func TestQuorumLost(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	keys := c.writeKeys("before", 20)
 	before := c.identities()

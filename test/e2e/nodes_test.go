@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // workerNodes selects all nodes except the control plane node, on which members cannot run.
@@ -121,6 +122,7 @@ func (c *cluster) waitForFailover(v victim) *v1alpha1.EtcdCluster {
 // TestNodeStopped verifies that the cluster keeps serving and reports the missing node when the leader's node loses
 // power. The member returns with the same ID and volume.
 func TestNodeStopped(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	before := c.waitForReady()
 	volumes := c.volumeNames()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // bootstrapActions lists the actions of a bootstrap in order.
@@ -18,6 +19,7 @@ var bootstrapActions = []string{
 // TestOperatorKilled verifies that the operator can crash before or after each action of a bootstrap. The next
 // operator process completes the same bootstrap, and exactly one cluster forms.
 func TestOperatorKilled(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.FaultyOperator)
 	t.Parallel()
 	for _, action := range bootstrapActions {
 		for _, moment := range []string{"before", "after"} {

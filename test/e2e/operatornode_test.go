@@ -9,11 +9,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestOperatorNodeLost verifies that the operator starts on another node and updates the status within a minute when
 // the node that runs it and a member loses power. Clients keep writing.
 func TestOperatorNodeLost(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	before, lostNode := c.identities(), operatorNode(t)
 	w := c.startWriter(c.otherMemberNode(lostNode))

@@ -9,10 +9,12 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestMissingMemberImage verifies that clusters keep working under an operator whose member image does not exist.
 func TestMissingMemberImage(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator()

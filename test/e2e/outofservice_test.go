@@ -7,12 +7,15 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestNodeOutOfService verifies that the operator waits for the member on a powered-off node until the node gets the
 // out-of-service taint, and then replaces the member on another node. If the node returns later, the old member does
 // not rejoin.
 func TestNodeOutOfService(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	c := newNamespace(t).createReadyCluster("demo", 3, withNodeSharing)
 	keys := c.writeKeys("before", 20)
 	v := c.chooseVictim()

@@ -17,11 +17,13 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestNameTaken verifies that the operator never modifies an object that has a required name but that it does not own.
 // The condition names the object, and the cluster starts once the object is deleted.
 func TestNameTaken(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Promise)
 	t.Parallel()
 	ns := newNamespace(t)
 	label := map[string]string{"app": "theirs"}
@@ -70,6 +72,7 @@ func testNameConflict(ns *namespace, name string, foreignObject client.Object) {
 // TestSecondOperator verifies that only one of two operators manages a cluster, even when that operator is down and
 // work is pending, until the annotation assigns the cluster to the second one.
 func TestSecondOperator(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Promise)
 	t.Parallel()
 	ns, otherNS := newNamespace(t), newNamespace(t)
 	first := ns.installOperator()

@@ -18,6 +18,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // userPKI holds user-provided CAs for one cluster and issues certificates from them.
@@ -91,6 +92,7 @@ func (c *cluster) waitForServerCert(cert []byte) {
 // TestBringYourOwnTLS verifies that a cluster forms with user-provided certificates and loads renewed ones without a
 // restart. Each kind of invalid certificate is reported with its Secret, spec field and key, and the cluster keeps serving.
 func TestBringYourOwnTLS(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator(withFlag("--secret-interval=1s"))

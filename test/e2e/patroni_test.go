@@ -20,6 +20,8 @@ import (
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 // patroniScope is the name of the PostgreSQL cluster in docs/client-examples.md.
@@ -31,6 +33,7 @@ const patroniTTL = 20 * time.Second
 // TestPatroni verifies that the standby takes over with every acknowledged row if the PostgreSQL leader is killed during a rollout
 // of etcd. The failover takes patroniTTL, or twice as long if etcd elects a new leader meanwhile, because that renews all leases.
 func TestPatroni(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	nodes := map[string]*postgres{}

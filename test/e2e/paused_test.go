@@ -15,11 +15,13 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestPaused verifies that the operator does not create, repair or scale a paused cluster but keeps its status
 // accurate, and does the pending work after the pause.
 func TestPaused(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createCluster("demo", 1, withPaused(true))

@@ -12,11 +12,13 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestPlainBucketIsAChoice verifies that nothing unencrypted reaches a bucket before its store asks for that, or after its keys were
 // removed by mistake. A store with unencrypted backups continues without the choice, also after a disaster.
 func TestPlainBucketIsAChoice(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	unchosen := s.literalStoreManifest("main")

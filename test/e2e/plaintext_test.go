@@ -10,11 +10,13 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestPlaintextMigration opens the client port to plaintext, and closes it again. In between, a client with only a password works
 // beside a client with TLS. The peer port and the control port never serve plaintext.
 func TestPlaintextMigration(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 1, withAuth(v1alpha1.AuthEnabled))
 	c.create(c.newEtcdUser("app", v1alpha1.CredentialsPassword, "/app/"))

@@ -11,10 +11,13 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp/kb"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestPlugin verifies each command of `kubectl quorate` on one cluster, invoked through kubectl.
 func TestPlugin(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.Browser)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())

@@ -25,11 +25,13 @@ import (
 	"github.com/quorate/quorate/internal/lib/diagnosis"
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/test/pty"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestPrintedCommandsCure causes common faults on the README's cluster, runs the commands that the status prints, and checks the
 // cure and the data. A fault fails if one of its messages offers a changing command that none of its incidents runs.
 func TestPrintedCommandsCure(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server)
 	t.Parallel()
 	for fault, plays := range map[string]incidents{
 		"full":          {"expandable": (*incident).fullDatabase, "fixed": (*incident).fullDatabaseOnFixedVolumes},
@@ -56,6 +58,7 @@ func TestPrintedCommandsCure(t *testing.T) {
 
 // TestPrintedCommandsCureNodes is TestPrintedCommandsCure for the faults of nodes, which need exclusive use of the Kubernetes.
 func TestPrintedCommandsCureNodes(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	for fault, plays := range map[string]incidents{
 		"unschedulable": {"taint": (*incident).closedNode},
 		"node":          {"lost": (*incident).lostNode},

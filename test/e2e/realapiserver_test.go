@@ -27,6 +27,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 const (
@@ -40,6 +41,7 @@ const (
 // docs/client-examples.md. The objects that real controllers create survive a kill of the etcd leader and a restart of that
 // API server.
 func TestRealAPIServer(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("store", 3)

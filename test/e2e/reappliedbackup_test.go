@@ -12,12 +12,14 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestReappliedBackup verifies that an EtcdBackup that is deleted and re-created under the same name is a new backup.
 // If an attacker with write access to the store substitutes the old backup, a restore by name rejects it, and so does
 // a restore by location from a store that signs. Deleting the new backup's data keeps the old backup's data.
 func TestReappliedBackup(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())

@@ -13,11 +13,13 @@ import (
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestRecoveryAfterMove moves a cluster between two namespaces that share a store, and then loses each in turn. Every recovery has
 // all writes, by itself or after the first command that it prints.
 func TestRecoveryAfterMove(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server)
 	t.Parallel()
 	a := newSite(t)
 	b := &site{&cluster{newNamespace(t), a.name}, a.server}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // stalledCase is a configuration that cannot work, with the expected Stalled condition.
@@ -77,6 +78,7 @@ var stalledCases = []stalledCase{
 
 // TestRefusals verifies that an EtcdCluster that cannot work reports the cause and advice in its conditions.
 func TestRefusals(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	for _, tc := range stalledCases {
 		t.Run(tc.name, func(t *testing.T) {

@@ -10,12 +10,14 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestRefusedActionStopsNothing verifies that a lost member is still replaced while a ResourceQuota rejects the Job of
 // a restore or the extra pod of a spec change. The conditions report the quota, and the change is applied once the
 // quota is removed. When a quota rejects larger volumes, a lost member gets a volume of the previous size.
 func TestRefusedActionStopsNothing(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("demo", 3)

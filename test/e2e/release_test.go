@@ -22,6 +22,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/freeport"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestRelease rehearses a release candidate under another owner than the default, and installs it by its install.yaml
@@ -30,6 +31,7 @@ import (
 //
 // It is not parallel, because it compiles for five platforms and replaces the CRDs.
 func TestRelease(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Soak, tier.Kubelets)
 	runMake(t, testEnv.root, "bin/.release/bin/crane")
 	address := serveRegistry(t)
 	_, port, err := net.SplitHostPort(address)

@@ -15,12 +15,14 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestReplaceLostVolume verifies that a member is replaced automatically, under the same name and a new ID, without
 // affecting other members. The cases are a PVC deleted with its pod, a wiped volume, and a PVC deleted while another
 // member is down and its DNS name does not resolve.
 func TestReplaceLostVolume(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.MainPath, tier.Replace)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 5, withSoftSpread)
 	keys := c.writeKeys("before", 20)
@@ -75,6 +77,7 @@ func (c *cluster) measureReplacement(description string, ordinal int, before ide
 // TestReplaceCorrupt verifies that a member is replaced under a new ID if its WAL or database is damaged, or if it has
 // etcd's CORRUPT alarm. The alarm is cleared with the replacement.
 func TestReplaceCorrupt(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	keys := c.writeKeys("before", 200)
@@ -124,6 +127,7 @@ func (c *cluster) raiseCorruptAlarm(ordinal int) {
 // TestTerminatingClaim verifies that deleting the PVC of a running pod causes an orderly replacement on a new PVC. The
 // only member of a cluster first replicates its data to an additional member.
 func TestTerminatingClaim(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	for name, size := range map[string]int32{"demo": 3, "single": 1} {
@@ -139,6 +143,7 @@ func TestTerminatingClaim(t *testing.T) {
 // TestOldDiskNeverReused verifies that scaling 3 -> 1 -> 3 uses new volumes and new member IDs, even if a user
 // retained an old volume and re-created its PVC.
 func TestOldDiskNeverReused(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	// The retained volume is bound to its node, which the other new member may occupy.
 	c := newNamespace(t).createReadyCluster("demo", 3, withSoftSpread)

@@ -7,11 +7,13 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestRolloutRestart verifies that `kubectl rollout restart` and `kubectl quorate restart` each restart every member
 // once, the leader last, without a failed write. Removing the requests restarts nothing.
 func TestRolloutRestart(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	c.moveLeader(c.memberName(2)) // this member would restart first by ordinal
@@ -47,6 +49,7 @@ func TestRolloutRestart(t *testing.T) {
 
 // TestRequestedMaintenance verifies move-leader, and defrag while automatic defragmentation is off.
 func TestRequestedMaintenance(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, func(o *v1alpha1.EtcdCluster) { o.Spec.Maintenance.Defragmentation.Policy = v1alpha1.DefragmentWhenFull })
 	keys, before, leader := c.writeKeys("before", 20), c.identities(), c.memberName(2)

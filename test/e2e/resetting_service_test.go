@@ -14,6 +14,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 // resettingService balances connections as Cilium does for each packet: it resets those to a pod as soon as that leaves the Service.
@@ -79,6 +81,7 @@ func (s *resettingService) forwardLocked(c *cluster, endpoint string) (string, e
 // TestRolloutBehindResettingService has writers that always have a request in flight. If the members left the Service before they
 // moved their clients, each writer would be reset at least once.
 func TestRolloutBehindResettingService(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	const writers = 60
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	service := &resettingService{targets: map[*tlsRelay]string{}, forwards: map[string]string{}}

@@ -11,10 +11,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestPodDeleted verifies that a follower and the leader keep their member IDs and data when their pods are deleted.
 func TestPodDeleted(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.MainPath)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	before := c.waitForReady()
@@ -39,6 +41,7 @@ func TestPodDeleted(t *testing.T) {
 
 // TestAllPodsDeleted verifies that the cluster recovers without an operator when all its pods are force-deleted at once.
 func TestAllPodsDeleted(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Promise)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator()

@@ -12,11 +12,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/tools/cache"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestRestoredAPIServer verifies that a second kube-apiserver needs no restart after its etcd is restored in place. An
 // informer converges to the restored objects, and the resource version keeps increasing.
 func TestRestoredAPIServer(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("store", 3)

@@ -18,11 +18,13 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/names"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestRestoreBeforeNamesResolve verifies that the first pod of a restore Job waits for a member's DNS name instead of
 // failing. The operator reaches a new member by IP address, so the Job can start before the name resolves.
 func TestRestoreBeforeNamesResolve(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())

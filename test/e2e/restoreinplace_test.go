@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // restore is an EtcdRestore of a test.
@@ -89,6 +90,7 @@ func (c *cluster) pvcAnnotations() map[string]map[string]string {
 // TestRestoreInPlace verifies that a three-member cluster is restored onto new volumes with the same name, Service and
 // certificates. The old volumes are kept for the requested time. A restore of a damaged backup does not stop the cluster.
 func TestRestoreInPlace(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.RestoreInPlace, tier.S3Server)
 	t.Parallel()
 	ns := newNamespace(t)
 	st := ns.startStore("store")

@@ -12,12 +12,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestRestoreInterrupted verifies that an in-place restore completes once, with the backup's data, when the operator
 // crashes between its steps or when the Job's pod and a member's pod are killed. Deleting the EtcdRestore just before
 // the new volumes are authorized rolls it back. TestCrashSweep covers a crash at each write.
 func TestRestoreInterrupted(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.FaultyOperator)
 	t.Parallel()
 	for _, point := range []string{"after:BeginRestore", "after:SupersedeVolumes", "after:SwitchEpoch", "after:RecreateStatefulSet", "before:CompleteRestore"} {
 		t.Run(point, func(t *testing.T) {

@@ -13,11 +13,13 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/test/cure"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestRestoreOntoOldVolumes verifies that neither the plugin nor the status reports a successful restore into a new
 // cluster when the PVCs of a deleted cluster with that name still exist.
 func TestRestoreOntoOldVolumes(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())
@@ -46,6 +48,7 @@ func TestRestoreOntoOldVolumes(t *testing.T) {
 // CA bundle was replaced too, the restore waits and stops no member. A request to delete its backup is deferred until
 // the restore completes.
 func TestRestoreWithForeignCertificates(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())

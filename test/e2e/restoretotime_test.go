@@ -20,11 +20,13 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestRestoreToTime verifies that a running kube-apiserver has a deleted namespace and its objects back, although no backup has
 // them, and that a bad target stops nothing.
 func TestRestoreToTime(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	t.Parallel()
 	s := &site{cluster: newNamespace(t).createReadyCluster("demo", 1)}
 	s.create(newBackupPVC(), newPVCStore(), s.newAPIServerSecret(), s.newAPIServerPod())

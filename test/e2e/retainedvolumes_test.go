@@ -16,11 +16,13 @@ import (
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestMomentOverRetainedVolumes deletes an EtcdCluster after a mistake, and applies it again with an earlier moment. The cluster must
 // ask, and both answers must work. A moment that is left over from the restore must not ask, and neither must the newest state.
 func TestMomentOverRetainedVolumes(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.RestoreToTime, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	manifest := func(selector string) string {

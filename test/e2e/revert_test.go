@@ -15,11 +15,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestRevert verifies that an EtcdUser finds the deletion of its prefix far back in the history, and undoes it with the printed command:
 // first from etcd's history, and then, after a compaction, from the archive.
 func TestRevert(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server)
 	t.Parallel()
 	c := newNamespace(t).createCluster("demo", 3, withAuth(v1alpha1.AuthEnabled))
 	c.create(c.newEtcdUser("orders", v1alpha1.CredentialsPassword, "/orders/"))

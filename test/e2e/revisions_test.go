@@ -15,11 +15,13 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestRevisionsNeverRepeat verifies promise 12 for each of the three forks. Each one loses writes that a client has
 // seen. That client's watch must fail, and its lock must not match that of a later owner.
 func TestRevisionsNeverRepeat(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	t.Parallel()
 	t.Run("backup", func(t *testing.T) {
 		t.Parallel()

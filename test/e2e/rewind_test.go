@@ -15,11 +15,13 @@ import (
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestRevertedVolume reverts a follower's volume while the third member lags and the leader is away. It verifies that
 // the two serve no client, and that the advised recovery keeps the writes that only the leader has.
 func TestRevertedVolume(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	c.moveLeader("demo-0")

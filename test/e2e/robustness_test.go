@@ -5,7 +5,6 @@ package e2e
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -14,18 +13,16 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestRobustness runs both kinds of traffic of etcd's robustness suite through the operator's operations and a killed
 // leader. The suite's validators compare all responses and watch events with a model of etcd and with the members' WALs.
 // The member serves the client port itself, so etcd's own runs of the suite do not cover that code.
 func TestRobustness(t *testing.T) {
-	if !isEmbeddedKubernetes(t) {
-		t.Skip("needs pods that are reachable from this process: run make test-robustness")
-	}
+	tier.Declare(t, tier.Unmeasured, tier.Loopback)
 	program := buildRobustnessProgram(t)
 	for _, workload := range []string{"etcd", "kubernetes"} {
 		t.Run(workload, func(t *testing.T) {
@@ -143,16 +140,4 @@ func embeddedPID(p *corev1.Pod) (pid int, found bool) {
 	id, found := strings.CutPrefix(p.Status.ContainerStatuses[0].ContainerID, "process://")
 	pid, err := strconv.Atoi(id)
 	return pid, found && err == nil
-}
-
-func isEmbeddedKubernetes(t *testing.T) bool {
-	t.Helper()
-	pods := &corev1.PodList{}
-	if err := testEnv.List(callContext(t), pods, client.InNamespace(systemNamespace)); err != nil {
-		t.Fatal(err)
-	}
-	return slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool {
-		_, found := embeddedPID(&p)
-		return found
-	})
 }

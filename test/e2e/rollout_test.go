@@ -18,11 +18,13 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestConfigChange verifies that an etcd setting is rolled out to one member at a time, the leader last, without a
 // failed write. Events describe the change.
 func TestConfigChange(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.MainPath, tier.Roll)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	c.moveLeader(c.memberName(2)) // this member would restart first by ordinal
@@ -48,6 +50,7 @@ func TestConfigChange(t *testing.T) {
 // TestOnlyMemberRestarts verifies that a rollout restarts a single member, which cannot transfer leadership, and that
 // it keeps its ID and data.
 func TestOnlyMemberRestarts(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 1)
 	keys := c.writeKeys("before", 20)
@@ -61,6 +64,7 @@ func TestOnlyMemberRestarts(t *testing.T) {
 // TestSupervised verifies that a supervised rollout pauses before each member and continues with the annotation that
 // the condition gives. An approval for a different change has no effect.
 func TestSupervised(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, withSupervisedUpdates)
 	before := c.identities()
@@ -93,6 +97,7 @@ func TestSupervised(t *testing.T) {
 // TestBadConfigRefused verifies that a setting that etcd rejects restarts no member and is reported with etcd's error.
 // A corrected value is rolled out to all members.
 func TestBadConfigRefused(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	before := c.identities()
@@ -121,6 +126,7 @@ func TestBadConfigRefused(t *testing.T) {
 // TestRolloutWithOneMemberAway verifies that a rollout restarts no member while one is down for an unrelated reason,
 // and completes once that member returns.
 func TestRolloutWithOneMemberAway(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	v := c.chooseVictim()
 	w := c.startWriter(v.otherNode)

@@ -6,11 +6,14 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestSampleManifests verifies that the API server accepts every sample, and that etcdcluster.yaml creates a working
 // cluster unmodified.
 func TestSampleManifests(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	files, err := filepath.Glob(testEnv.repoPath("config", "samples", "*.yaml"))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestScale verifies scaling 1 -> 3 -> 5 -> 3 -> 1 under constant load, through the spec and through kubectl scale.
@@ -18,6 +19,7 @@ import (
 //
 // It is not parallel, so that other tests do not affect its latency. With -short it is parallel and does not check latency.
 func TestScale(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.MainPath, tier.Scale)
 	profile := loadProfile{10 * time.Millisecond, 300 * time.Millisecond, 3 * time.Second}
 	if testing.Short() {
 		t.Parallel()
@@ -58,6 +60,7 @@ func TestScale(t *testing.T) {
 // TestScaleToNine verifies scaling to the maximum size and back. At each size, all members have the same data,
 // including the earlier writes. It is not parallel, because nine members need two full CPUs.
 func TestScaleToNine(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	c := newNamespace(t).createReadyCluster("demo", 5, withSoftSpread)
 	id := c.waitForReady().Status.ClusterID
 	keys := c.writeKeys("before", 20)

@@ -11,11 +11,13 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestScaleWhileDown verifies that no member is added while one is down, and that the condition names that member. If
 // a scale-in would remove it anyway, it is removed first, so that the remaining members keep quorum.
 func TestScaleWhileDown(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	keys, before := c.writeKeys("before", 20), c.identities()

@@ -12,12 +12,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestScaleInterrupted verifies that scaling tolerates interruptions: a change of spec.replicas, an operator crash,
 // and the deletion of a joining member's pod or PVC. Each time the cluster converges to the spec, and no write fails
 // or is lost.
 func TestScaleInterrupted(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator()

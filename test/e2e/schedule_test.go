@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/diagnosis"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // createSchedule creates an EtcdBackupSchedule for the cluster.
@@ -102,6 +103,7 @@ func (ns *namespace) deleteExpired(schedule string, backups ...string) {
 // that the cluster reports BackupHealthy. A suspended schedule creates no backup, a schedule that can never fire
 // reports that, and backups outlive their schedule.
 func TestSchedule(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server)
 	t.Parallel()
 	ns := newNamespace(t)
 	st := ns.startStore("store")
@@ -143,6 +145,7 @@ func TestSchedule(t *testing.T) {
 // TestRetention verifies that retention deletes old backups with their data, but never the last verified one. An
 // EtcdBackup that copies the schedule's label under a different name does not belong to the schedule and is kept.
 func TestRetention(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server)
 	t.Parallel()
 	ns := newNamespace(t)
 	st := ns.startStore("store")

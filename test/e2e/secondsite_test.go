@@ -23,6 +23,7 @@ import (
 	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
 	"github.com/quorate/quorate/test/pty"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // These phrases identify the blocks of docs/second-site.md.
@@ -45,9 +46,7 @@ const (
 //
 // The test is not parallel, because it points testEnv at one Kubernetes or the other.
 func TestSecondSite(t *testing.T) {
-	if !isEmbeddedKubernetes(t) {
-		t.Skip("needs two Kubernetes: run make test-second-site")
-	}
+	tier.Declare(t, tier.Unmeasured, tier.Loopback, tier.S3Server)
 	s := newTwoSites(t)
 
 	s.switchOver()

@@ -18,11 +18,14 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestPlaintextRefused verifies that the client port and the control port reject clients without a certificate from
 // the cluster's CA.
 func TestPlaintextRefused(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Promise)
 	t.Parallel()
 	c := sharedCluster(t)
 	address := c.portForward(c.memberName(0), clientPort)

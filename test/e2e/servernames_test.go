@@ -15,11 +15,13 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestServerNames verifies that external clients can connect through a user's Service once its address is in
 // spec.tls.serverNames. No member restarts for the new certificate.
 func TestServerNames(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator(withFlag("--secret-interval=1s"))

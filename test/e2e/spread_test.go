@@ -9,12 +9,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestSpread verifies that members wait and report Unschedulable when all nodes but one are cordoned. If they shared
 // that node, its failure would lose quorum. A single-member cluster that is scaled out meanwhile waits too, and keeps
 // serving.
 func TestSpread(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	nodes := &corev1.NodeList{}
 	must(t, testEnv.List(callContext(t), nodes, workerNodes))
 	ns := newNamespace(t)
@@ -42,6 +44,7 @@ func TestSpread(t *testing.T) {
 // TestSpreadSelectsNothing verifies that a constraint from another chart, whose selector matches no member, does not let the
 // scheduler put all members on the node that it prefers.
 func TestSpreadSelectsNothing(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	preferred := corev1.NodeSelectorRequirement{Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: listWorkerNames(t)[:1]}
 	c := newNamespace(t).createCluster("demo", 3, func(o *v1alpha1.EtcdCluster) {
 		o.Spec.PodTemplate.Affinity = &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{

@@ -16,10 +16,12 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestStagingCopy verifies that the data of a copy does not come back in place of production's.
 func TestStagingCopy(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server)
 	t.Parallel()
 	t.Run("declared", testDeclaredCopy)
 	t.Run("twin", testIdenticalTwin)
@@ -27,6 +29,7 @@ func TestStagingCopy(t *testing.T) {
 
 // TestNightlyRefresh runs the command of docs/staging.md on two nights. The copy gets the data of each day, and keeps no old PVC.
 func TestNightlyRefresh(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server)
 	t.Parallel()
 	production := newSite(t)
 	production.apply(production.storeManifest("production"), clusterManifest("storeName: production"))

@@ -19,11 +19,13 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestStrictPlatform verifies that a cluster is created, rolled, repaired, backed up and restored in a namespace whose
 // policies rewrite images and resources, inject a sidecar, assign users from a range, and require a label.
 func TestStrictPlatform(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	t.Parallel()
 	ns := newNamespace(t)
 	labels := map[string]string{"team": "storage"}

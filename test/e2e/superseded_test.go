@@ -21,12 +21,14 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestSupersededVolumeNeverServes verifies that the volumes from before an in-place restore do not serve by themselves,
 // whatever Kubernetes has forgotten, and that the completed EtcdRestore does not run again. The printed command
 // continues with their data, as a new timeline.
 func TestSupersededVolumeNeverServes(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	t.Run("Kubernetes goes back", func(t *testing.T) {
 		t.Parallel()

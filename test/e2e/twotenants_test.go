@@ -16,12 +16,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestTwoTenantsOneIssuer verifies that a running cluster can switch from its own CA to an Issuer, to a ClusterIssuer
 // and back, without errors for clients that reload ca.crt in time. Another tenant that can get any certificate from
 // the same issuer is rejected both as a client and as a peer.
 func TestTwoTenantsOneIssuer(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	t.Parallel()
 	ns, otherTenant := newNamespace(t), newNamespace(t)
 	op := ns.installOperator(withFlag("--secret-interval=1s"))

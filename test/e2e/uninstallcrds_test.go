@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestUninstallWithBackups verifies that volumes and backups survive the deletion of the CRDs, first with a running
@@ -20,6 +21,7 @@ import (
 //
 // It is not parallel, because deleting the CRDs deletes the clusters of all tests.
 func TestUninstallWithBackups(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())
 	c := ns.createReadyCluster("demo", 1)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // hack/make/e2e.mk builds member images for all published releases of etcd. The default image has etcdVersion.
@@ -28,6 +29,7 @@ func publishedPatch(line string, age int) string {
 // TestRestartTakesNewestPatch verifies that a cluster on a line keeps its patch until a restart is requested, and then
 // takes the newest in one rollout, without a failed write.
 func TestRestartTakesNewestPatch(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.OlderPatch)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, withVersion(previousPatchVersion))
 	before := c.identities()
@@ -48,6 +50,7 @@ func TestRestartTakesNewestPatch(t *testing.T) {
 
 // TestUpgradePatch verifies an upgrade to the next patch release and back, without a failed write.
 func TestUpgradePatch(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.UpgradeEtcd, tier.OlderPatch)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, withVersion(previousPatchVersion))
 	l := c.startLoad(lightLoad)
@@ -66,6 +69,7 @@ func TestUpgradePatch(t *testing.T) {
 // TestOlderMinorVersions verifies that clusters of the older etcd minor versions can bootstrap, scale out, roll out a
 // setting, replace a member and scale in.
 func TestOlderMinorVersions(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.OlderLines)
 	t.Parallel()
 	for _, release := range []string{version35, version36} {
 		t.Run(release, func(t *testing.T) {

@@ -20,11 +20,13 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestUserGate verifies that a fork whose users cannot be reconciled refuses clients at the pod, also after a restart, and
 // that the advice in its status leads back to a ready cluster.
 func TestUserGate(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		replicas int32

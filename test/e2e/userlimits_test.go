@@ -18,11 +18,13 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestUserLimits verifies that spec.limits bounds one user on every member and not its neighbour, that the metrics name
 // that user, and that limits are changed and removed on open connections, without a restart.
 func TestUserLimits(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createCluster("demo", 3, withAuth(v1alpha1.AuthEnabled))
 	c.create(c.newEtcdUser("noisy", v1alpha1.CredentialsCertificate, "/noisy/"), c.newEtcdUser("neighbour", v1alpha1.CredentialsPassword, "/neighbour/"))

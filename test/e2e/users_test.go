@@ -17,11 +17,13 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestUsers verifies on each etcd minor version that an EtcdUser has exactly its permissions, with a certificate or a
 // password, and that manual changes in etcd are reverted.
 func TestUsers(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.OlderLines)
 	t.Parallel()
 	for _, version := range []string{version35, version36, etcdVersion} {
 		t.Run(version, func(t *testing.T) {
@@ -105,6 +107,7 @@ func (c *cluster) testUserDrift(admin *clientv3.Client) {
 // TestUsersRefused verifies that bad input is refused by name and changes nothing, and that an EtcdUser becomes ready
 // when the cause is fixed.
 func TestUsersRefused(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := &cluster{newNamespace(t), "demo"}
 	assertContains(t, fmt.Sprint(testEnv.Create(callContext(t), c.newEtcdUser("empty", v1alpha1.CredentialsCertificate, ""))), "prefix must not be empty")
@@ -144,6 +147,7 @@ func TestUsersRefused(t *testing.T) {
 // TestUserDeleted verifies that deleting an EtcdUser or one of its permissions ends the affected watches on every member,
 // and no others. An EtcdUser of the same name does not make the old certificate work again.
 func TestUserDeleted(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	c := newNamespace(t).createCluster("demo", 3, withAuth(v1alpha1.AuthEnabled))
 	c.create(c.newEtcdUser("certificate", v1alpha1.CredentialsCertificate, "/a/"), c.newEtcdUser("password", v1alpha1.CredentialsPassword, "/a/"),
@@ -213,6 +217,7 @@ func (c *cluster) waitForManagedUsers(users ...*issuedUser) {
 // of one without authentication. A deleted user that keeps trying never gets a write through the client Service,
 // and cannot add a user through the pod. The status names an unmanaged root user that a backup brings back.
 func TestUsersAfterRestore(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.ManageUsers)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 1)
 	c.create(newBackupPVC(), newPVCStore())

@@ -16,12 +16,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestVolumeGrows verifies that volumes are expanded while members run, and that a smaller size changes nothing. A
 // change of StorageClass migrates the members with one extra member. If the class cannot expand volumes, a condition
 // reports that, and reverting the size resolves it.
 func TestVolumeGrows(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
 	t.Parallel()
 	ns := newNamespace(t)
 	expandableClass, fixedClass := ns.createStorageClass("grows", true), ns.createStorageClass("fixed", false)

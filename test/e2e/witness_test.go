@@ -11,11 +11,13 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestColdStartAsksStore verifies that an ordinary cold start gets the answer of a protected store, and leaves nothing behind. A
 // backup that was ordered meanwhile succeeds, and the archive continues.
 func TestColdStartAsksStore(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	s.apply(s.storeManifest("main", protectedByKeys), scheduleManifest(archiveEverySecond))

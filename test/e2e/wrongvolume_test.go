@@ -13,11 +13,13 @@ import (
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/promise"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestWrongVolume verifies the case in which a user binds a future member's PVC to a volume with another member's
 // data. That volume may be the only copy, so no member starts on it, and the operator waits until the user deletes the PVC.
 func TestWrongVolume(t *testing.T) {
+	tier.Declare(t, tier.Unmeasured)
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "copy")
 	c := newNamespace(t).createReadyCluster("demo", 1)

@@ -19,6 +19,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // wantNoWrites fails if a write has changed one of the cluster's objects. The path of a creation names no object, but
@@ -38,6 +39,7 @@ func isManagedBy(o *Operator) func(*Cluster) bool {
 
 // TestHandover divides namespaces between two operators, and moves clusters without restarting a member or an operator.
 func TestHandover(t *testing.T) {
+	tier.Declare(t, 60*tier.Seconds, tier.MainPath)
 	f := newFixture(t)
 	east, moving, west := f.seed(1, "east"), f.seed(3, "moving"), f.NewClusters(1, "west")
 	first := f.startOperator(OperatorOptions{Args: []string{"--watch-namespaces=east,moving"}})

@@ -24,7 +24,7 @@ func newTestRig(t *testing.T) *testRig {
 	t.Helper()
 	bin := os.Getenv("QUORATE_CLUSTER_BIN")
 	if bin == "" {
-		t.Skip("needs built binaries: run make cluster-test or make test-embedded-nodes")
+		t.Fatal("needs built binaries: run make cluster-test or make test-embedded-nodes")
 	}
 	dir := t.TempDir()
 	if err := os.Symlink(bin, filepath.Join(dir, "bin")); err != nil {

@@ -11,9 +11,9 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 )
 
-// TestBackupYields saves 64 MiB on a fake clock. The maximum rate stands for the speed of the machine, and the store delays the start
+// TestPacerYields saves 64 MiB on a fake clock. The maximum rate stands for the speed of the machine, and the store delays the start
 // until the load is known.
-func TestBackupYields(t *testing.T) {
+func TestPacerYields(t *testing.T) {
 	const ms, maxBytesPerSecond = time.Millisecond, 128 << 20
 	content := newSnapshot(1, 64<<20) // It is stored in about half of that.
 	for name, c := range map[string]struct {

@@ -22,6 +22,7 @@ import (
 
 	"github.com/quorate/quorate/test/freeport"
 	"github.com/quorate/quorate/test/storeserver"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // These credentials must not appear in any message or log.
@@ -184,6 +185,7 @@ func TestNoSuchHost(t *testing.T) {
 // TestUnresponsiveServer verifies that every call returns within a small multiple of the stall timeout if the server
 // reads requests but never responds.
 func TestUnresponsiveServer(t *testing.T) {
+	tier.Declare(t, 10*tier.Seconds)
 	cert := newCertificate(t)
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)

@@ -18,10 +18,12 @@ import (
 
 	"github.com/quorate/quorate/test/storeserver"
 	"github.com/quorate/quorate/test/storeserver/network"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestThrottledStore is the one test of retries that each provider's SDK must pass, against a real server behind a faulty network.
 func TestThrottledStore(t *testing.T) {
+	tier.Declare(t, 10*tier.Seconds, tier.MainPath)
 	for provider, start := range map[string]func(*testing.T, *storeserver.Certificate, string) storeFixture{
 		"s3": func(t *testing.T, cert *storeserver.Certificate, _ string) storeFixture {
 			return startVersityGW(t, newS3Root(t), "", cert, "--keep-alive")

@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/status/invariant"
 	"github.com/quorate/quorate/test/cure"
 	_ "github.com/quorate/quorate/test/fixedreleases"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestStories verifies the decisions in testdata/*.txt. To regenerate the expected output, run
@@ -38,6 +39,7 @@ import (
 // The input lines of a command change the simulated cluster before the command runs. See sim.Story.ApplyLine. The line
 // "advised Name [PLACEHOLDER=value ...]" runs the printed command of an advice; see story.followAdvice.
 func TestStories(t *testing.T) {
+	tier.Declare(t, 15*tier.Seconds, tier.MainPath)
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		var s *story
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {

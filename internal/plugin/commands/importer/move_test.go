@@ -31,6 +31,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/commands/importer/source"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
+	"github.com/quorate/quorate/test/tier"
 )
 
 const undoStatefulSet = "kubectl quorate import old --into demo --undo"
@@ -178,6 +179,7 @@ func TestKillAndRepeat(t *testing.T) {
 
 // TestKillUndo verifies that --undo can be repeated, and that an import can follow half of it.
 func TestKillUndo(t *testing.T) {
+	tier.Declare(t, 10*tier.Seconds)
 	t.Parallel()
 	for _, next := range []string{" --undo", ""} {
 		t.Run("then"+next, func(t *testing.T) {
@@ -368,6 +370,7 @@ func TestUnusableCAStopsMove(t *testing.T) {
 
 // TestFailures verifies that each refusal and each failure leaves the source as it was, and no target.
 func TestFailures(t *testing.T) {
+	tier.Declare(t, 10*tier.Seconds)
 	t.Parallel()
 	type cluster = *v1alpha1.EtcdCluster
 	const withFile = "old -f - --yes"

@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 	"github.com/quorate/quorate/test/realetcd"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // loseDataAtRestart makes the source start empty once its pod is replaced. Unless isKnown, its StatefulSet does not reveal that.
@@ -89,6 +90,7 @@ func (f *fixture) requireOneOutcome(undoErr error, undoOutput string) {
 
 // TestUndoAtEveryStep runs --undo at each write of a move: after the move was killed there, and while it continues.
 func TestUndoAtEveryStep(t *testing.T) {
+	tier.Declare(t, 10*tier.Seconds)
 	t.Parallel()
 	for source, prepare := range map[string]func(*fixture){
 		"persistent": func(*fixture) {}, "without persistence": func(f *fixture) { f.loseDataAtRestart(true) },
