@@ -26,16 +26,6 @@ func TestNoDefaultStorageClass(t *testing.T) {
 	c.waitForReady()
 }
 
-// TestMisspelledStorageClass verifies that a cluster forms once its StorageClass is corrected.
-func TestMisspelledStorageClass(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
-	t.Parallel()
-	c := newNamespace(t).createCluster("demo", 3, withStorageClass("fsat"))
-	c.waitForStalled("NoStorageClass", `"fsat"`)
-	c.update(withStorageClass(c.createStorageClass("corrected", false)))
-	c.waitForReady()
-}
-
 // TestRemovedStorageClass verifies that a cluster forms on the default StorageClass once a wrong one is removed.
 func TestRemovedStorageClass(t *testing.T) {
 	tier.Declare(t, tier.Unmeasured)

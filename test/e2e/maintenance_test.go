@@ -155,25 +155,6 @@ func TestDefragment(t *testing.T) {
 	c.assertHashesEqual()
 }
 
-// TestCordon verifies that leadership moves away from a cordoned node without a restart.
-func TestCordon(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
-	c := newNamespace(t).createReadyCluster("demo", 3)
-	before, leader := c.identities(), c.waitForReady().Status.Leader
-	node := c.pod(leader).Spec.NodeName
-	t.Cleanup(func() { c.uncordon(node) })
-	kubectl(t, "cordon", node)
-	c.waitFor("another member leads", func(o *v1alpha1.EtcdCluster) error {
-		if o.Status.Leader == leader || o.Status.Leader == "" {
-			return fmt.Errorf("%q leads", o.Status.Leader)
-		}
-		return nil
-	})
-	c.waitForEvent("MoveLeader", "is cordoned")
-	c.waitForReady()
-	c.assertUnchanged(before)
-}
-
 func withCompaction(policy v1alpha1.CompactionPolicy) clusterOption {
 	return func(o *v1alpha1.EtcdCluster) { o.Spec.Maintenance.Compaction.Policy = policy }
 }

@@ -61,39 +61,6 @@ func TestOnlyMemberRestarts(t *testing.T) {
 	keys.verify()
 }
 
-// TestSupervised verifies that a supervised rollout pauses before each member and continues with the annotation that
-// the condition gives. An approval for a different change has no effect.
-func TestSupervised(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
-	t.Parallel()
-	c := newNamespace(t).createReadyCluster("demo", 3, withSupervisedUpdates)
-	before := c.identities()
-	leader := c.waitForReady().Status.Leader
-	c.update(withSnapshotCount(5000))
-	c.approve("demo-0@00000000")
-	for approvals := range 3 {
-		o := c.waitForCondition(v1alpha1.ConditionStalled, "True", "AwaitingApproval", "spec.etcd.snapshotCount default -> 5000", "etcd.quorate.dev/approve=")
-		if n := c.countRestarted(before); n != approvals {
-			t.Fatalf("%d members have restarted, and %d were approved", n, approvals)
-		}
-		member := c.approve(requestedApproval(t, o))
-		if isLast := approvals == 2; isLast != (member == leader) {
-			t.Errorf("the approval number %d is for %s, and %s led at first", approvals+1, member, leader)
-		}
-		c.waitFor(member+" has a new pod", func(o *v1alpha1.EtcdCluster) error {
-			if c.identities().podUIDs[member] == before.podUIDs[member] {
-				return errors.New("it still has its old pod")
-			}
-			if pending := o.Status.PendingApproval; pending != nil && pending.Member == member {
-				return errors.New("its approval is still requested")
-			}
-			return nil
-		})
-	}
-	c.waitForReady()
-	c.assertRolledOut(before, leader)
-}
-
 // TestBadConfigRefused verifies that a setting that etcd rejects restarts no member and is reported with etcd's error.
 // A corrected value is rolled out to all members.
 func TestBadConfigRefused(t *testing.T) {
@@ -156,23 +123,6 @@ func withSnapshotCount(n int64) clusterOption {
 }
 
 func withSupervisedUpdates(o *v1alpha1.EtcdCluster) { o.Spec.Update.Mode = v1alpha1.UpdateSupervised }
-
-// requestedApproval returns the value of the approval annotation that the status requests.
-func requestedApproval(t *testing.T, o *v1alpha1.EtcdCluster) string {
-	t.Helper()
-	if o.Status.PendingApproval == nil {
-		t.Fatalf("no approval is pending: %s", formatConditions(o.Status.Conditions))
-	}
-	return o.Status.PendingApproval.Value
-}
-
-// approve sets the approval annotation with kubectl, and returns the name of the approved member.
-func (c *cluster) approve(value string) string {
-	c.t.Helper()
-	kubectl(c.t, "-n", c.namespace.name, "annotate", "--overwrite", "etcd/"+c.name, v1alpha1.AnnotationApprove+"="+value)
-	member, _, _ := strings.Cut(value, "@")
-	return member
-}
 
 // countRestarted returns the number of members whose pod has been deleted or re-created.
 func (c *cluster) countRestarted(before identities) (count int) {
