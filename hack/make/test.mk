@@ -2,9 +2,6 @@
 
 envtest_assets = KUBEBUILDER_ASSETS="$(CURDIR)/.embedded/bin"
 
-# envtest's default of 20 seconds is too short while a compiler is running.
-export KUBEBUILDER_CONTROLPLANE_START_TIMEOUT ?= 2m
-
 # The start offset of the member's crash sweeps. It changes only daily, so that a failure is reproducible and test results stay cached.
 export QUORATE_MEMBER_SWEEP ?= $(shell date +%-j)
 
