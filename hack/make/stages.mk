@@ -4,8 +4,8 @@
 # test-embedded mostly waits, so the API tests run at the same time.
 stages_test := test-short "test-api-core | test-embedded"
 
-stages_test-ci := lint test-slow "test-api-short test-crds-oldest | e2e-operations" test-simulator-short test-fleet-short test-page \
-	test-kubernetes-storage test-store-retries test-embedded-nodes e2e-promises
+stages_test-ci := lint test-slow test-api-short test-crds-oldest test-simulator-short test-fleet-short test-page test-kubernetes-storage \
+	test-store-retries test-embedded-nodes e2e-operations e2e-promises
 
 # The stages on the left of the | mostly wait for Kubernetes.
 stages_test-all := lint test-simulator test-race test-unit test-fleet test-page test-demo test-embedded-nodes \

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/quorate/quorate/test/tier"
@@ -112,9 +113,11 @@ func isInAny(t test, stages []string) bool {
 	return slices.ContainsFunc(stagesOf(t), func(stage string) bool { return slices.Contains(stages, stage) })
 }
 
+var findTestsOnce = sync.OnceValues(func() ([]test, error) { return findTests(repositoryRoot) })
+
 func mustFindTests(t *testing.T) []test {
 	t.Helper()
-	tests, err := findTests(repositoryRoot)
+	tests, err := findTestsOnce()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -70,9 +70,10 @@ func testNameConflict(ns *namespace, name string, foreignObject client.Object) {
 }
 
 // TestSecondOperator verifies that only one of two operators manages a cluster, even when that operator is down and
-// work is pending, until the annotation assigns the cluster to the second one.
+// work is pending, until the annotation assigns the cluster to the second one. Only a kubelet gives a pod the host name
+// by which an Event names its operator.
 func TestSecondOperator(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Promise)
+	tier.Declare(t, tier.Unmeasured, tier.Promise, tier.Kubelets)
 	t.Parallel()
 	ns, otherNS := newNamespace(t), newNamespace(t)
 	first := ns.installOperator()
