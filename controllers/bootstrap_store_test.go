@@ -70,7 +70,7 @@ func TestBootstrapWithCorrectedStore(t *testing.T) {
 // TestBootstrapFromStore verifies that the Job is replaced after an outage and for a corrected spec, and that only an
 // answer for the current spec decides how the cluster starts.
 func TestBootstrapFromStore(t *testing.T) {
-	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 14*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	for name, answer := range map[string]backupformat.Result{
 		"first day": {Fetch: backupformat.FetchResult{StoreEmpty: true}},

@@ -147,7 +147,7 @@ func fetchedResult() backupformat.Result {
 // TestBackup verifies that a backup waits for its Secret, runs as one Job and reports the result. A complete backup
 // causes no more writes.
 func TestBackup(t *testing.T) {
-	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 5*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	s := newBackupFixture(t, nil)
 	s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "SecretInvalid", `no Secret "s3"`)
@@ -224,7 +224,7 @@ func TestBackupGetsCorrectedImage(t *testing.T) {
 
 // TestBackupFails verifies that a failed backup reports the cause and is not retried, even if its Job is deleted.
 func TestBackupFails(t *testing.T) {
-	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 4*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	s := newBackupFixture(t, nil)
 	s.createStoreSecret()

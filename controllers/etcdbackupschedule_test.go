@@ -20,7 +20,7 @@ import (
 // TestScheduleRuns verifies that backups are created from the template at the scheduled times, one at a time, with no
 // writes in between.
 func TestScheduleRuns(t *testing.T) {
-	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 4*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	s := newScheduleFixture(t, nil)
 	current := s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "The next backup begins at")
@@ -133,7 +133,7 @@ func TestScheduleSuspended(t *testing.T) {
 // TestScheduleRetention verifies that retention deletes one expired backup in each reconcile, and never the last
 // verified one. It ignores backups without the schedule's label.
 func TestScheduleRetention(t *testing.T) {
-	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 11*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	s := newScheduleFixture(t, nil)
 	var names []string

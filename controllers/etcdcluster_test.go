@@ -32,7 +32,7 @@ import (
 // cluster whose pods never start. The API server's defaults must not count as drift. The spec sets many fields, to
 // trigger many defaults.
 func TestSettledClusterCausesNoWrites(t *testing.T) {
-	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 3*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	c := createCluster(t, func(c *v1alpha1.EtcdCluster) {
 		c.Spec.PodTemplate.Tolerations = []corev1.Toleration{{Key: "dedicated", Operator: corev1.TolerationOpExists}}
@@ -59,7 +59,7 @@ func TestSettledClusterCausesNoWrites(t *testing.T) {
 
 // TestDriftIsRepaired verifies that modified and deleted objects are repaired, and that third-party annotations are kept.
 func TestDriftIsRepaired(t *testing.T) {
-	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 3*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	c := createCluster(t, nil)
 	o := newTestOperator("system/a")
@@ -170,7 +170,7 @@ func TestOneOperatorActs(t *testing.T) {
 // TestStaleIntentConflicts verifies that an operator cannot act on an observation that predates another operator's write. The
 // intent is written with the observed resourceVersion, and therefore conflicts.
 func TestStaleIntentConflicts(t *testing.T) {
-	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 1*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	c := createCluster(t, nil)
 	o := newTestOperator("system/a")
@@ -194,7 +194,7 @@ func TestStaleIntentConflicts(t *testing.T) {
 // TestCrashAtEveryWrite verifies that, after a crash at any write, a restarted operator reaches the same state and
 // creates each object once.
 func TestCrashAtEveryWrite(t *testing.T) {
-	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 15*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	errCrashed := errors.New("the operator died here")
 	stride := int64(1)
@@ -241,7 +241,7 @@ func checkSettled(t *testing.T, c *v1alpha1.EtcdCluster) {
 
 // TestCAIsNeverRecreated verifies that no CA is created once a PVC's annotation shows that the cluster has bootstrapped.
 func TestCAIsNeverRecreated(t *testing.T) {
-	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 1*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	c := createCluster(t, nil)
 	pvc := &corev1.PersistentVolumeClaim{

@@ -34,7 +34,7 @@ func (f *clusterFixture) wantRestoreCondition(r *v1alpha1.EtcdRestore, reason, s
 
 // TestRestoreStatus verifies that an EtcdRestore reports why it is waiting, and finally its result.
 func TestRestoreStatus(t *testing.T) {
-	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 6*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
 	r := &v1alpha1.EtcdRestore{Namespace: f.cluster.Namespace, Name: "back"}

@@ -36,7 +36,7 @@ import (
 
 // TestUserLifecycle turns authentication on, removes the shared client and a user, and turns it off.
 func TestUserLifecycle(t *testing.T) {
-	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 7*tier.Seconds, tier.MainPath)
 	f := newUsersFixture(t)
 	app, shared := f.addUser("app", v1alpha1.CredentialsCertificate), f.secret("demo-client-tls")
 	if delay := f.syncUsers(); delay != 0 {

@@ -161,7 +161,7 @@ func TestUnsupportedAgents(t *testing.T) {
 
 // TestRolloutChoosesImage verifies that a rollout waits for the new image, and uses the kept one only if that fails.
 func TestRolloutChoosesImage(t *testing.T) {
-	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 9*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	f := newClusterFixture(t, 1, nil)
 	f.upgradeOperator()

@@ -26,7 +26,7 @@ import (
 
 // TestAddLearner verifies that learners are added one at a time, and only for the observed empty volume.
 func TestAddLearner(t *testing.T) {
-	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 8*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	f := newScaleUpFixture(t)
 	addAction := func(n int) action.AddLearner {
@@ -55,7 +55,7 @@ func TestAddLearner(t *testing.T) {
 // TestJoin verifies that a member ID is given only to the pod for which the learner was added, and only before the
 // learner has started.
 func TestJoin(t *testing.T) {
-	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 8*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	f := newScaleUpFixture(t)
 	f.wantRejected(authorizeAction(f, 3, 0xdead, "new-demo-3"), "does not show dead")
@@ -74,7 +74,7 @@ func TestJoin(t *testing.T) {
 }
 
 func TestPromoteAndMoveLeader(t *testing.T) {
-	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 7*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	f := newScaleUpFixture(t)
 	id := f.addLearner(3)
@@ -115,7 +115,7 @@ func TestWriteNoOp(t *testing.T) {
 // TestRemoveMember verifies that the action does not remove the leader, the last voter, a learner that was promoted
 // meanwhile, or a member whose ID does not match the name.
 func TestRemoveMember(t *testing.T) {
-	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 5*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
 	f.wantRejected(action.RemoveMember{Name: "demo-1", ID: 0xa2}, "not as demo-1")

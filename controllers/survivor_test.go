@@ -73,7 +73,7 @@ func TestNoSurvivorWithQuorum(t *testing.T) {
 // TestSurvivorSteps verifies that each step rechecks its preconditions, and that the survivor is recorded before its
 // agent receives the request.
 func TestSurvivorSteps(t *testing.T) {
-	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 6*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	f, r := newSurvivorFixture(t)
 	f.loseQuorum()

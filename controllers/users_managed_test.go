@@ -20,7 +20,7 @@ import (
 
 // TestLastUserIsRevoked deletes an EtcdUser and removes spec.auth, as the chart does for its last user.
 func TestLastUserIsRevoked(t *testing.T) {
-	tier.Declare(t, 2*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 4*tier.Seconds, tier.MainPath)
 	f := newUsersFixture(t)
 	removeAuth := func() { f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Auth = nil }) }
 	restart := func() {

@@ -17,7 +17,7 @@ import (
 
 // TestArchiveReloadsSecrets replaces all keys and certificates of a running archiver, and restores with only the new ones.
 func TestArchiveReloadsSecrets(t *testing.T) {
-	tier.Declare(t, 10*tier.Seconds)
+	tier.Declare(t, 7*tier.Seconds)
 	cluster, err := realmember.Start(t.Context(), t.TempDir(), 1)
 	t.Cleanup(cluster.Close)
 	must(t, err)

@@ -114,7 +114,7 @@ func TestDamage(t *testing.T) {
 
 // TestBackupYields verifies that the Job sees the load on a real member. The test of package job has the rates.
 func TestBackupYields(t *testing.T) {
-	tier.Declare(t, 10*tier.Seconds)
+	tier.Declare(t, 12*tier.Seconds)
 	source := startFilledMember(t, 4)
 	for name, op := range map[string]clientv3.Op{"no load": {}, "writes": clientv3.OpPut("k", "v"), "reads": clientv3.OpGet("filled-0")} {
 		ctx, cancel := context.WithCancel(t.Context())

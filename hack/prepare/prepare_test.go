@@ -77,6 +77,7 @@ func (c checkout) listCommands() (commands []string) {
 
 // TestPrepare takes a copy of the repository through a release candidate, its release, and a later release under another owner.
 func TestPrepare(t *testing.T) {
+	tier.Declare(t, 36*tier.Seconds)
 	t.Parallel()
 	c := newCheckout(t)
 	versionOrRegistry := regexp.MustCompile(`v\d+\.\d+\.\d+(-rc\.\d+)?|[\w.]+/[\w-]+/(member|operator)\b|git clone \S+`)

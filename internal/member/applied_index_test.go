@@ -5,12 +5,15 @@ import (
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/client/pkg/v3/types"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestSnapshotIsAppliedWithNextEntry verifies the etcd behavior behind the planner's no-op write
 // (docs/decisions/0002). A member that receives the leader's snapshot has all data, but reports an old applied index
 // and rejects proposals until the cluster commits another entry. A no-op entry is enough.
 func TestSnapshotIsAppliedWithNextEntry(t *testing.T) {
+	tier.Declare(t, 60*tier.Seconds)
 	t.Parallel()
 	// etcd 3.5 compacts its log only when it takes a snapshot.
 	frequentSnapshots := withSettings("snapshot-count=100")

@@ -97,7 +97,7 @@ func (p *pod) listMethods() map[string]grpc.MethodInfo {
 // TestEveryMethodIsBounded sends each method messages that are too large, calls that never end, and streams that are never read.
 // It does not run in parallel, because it measures the heap of the process.
 func TestEveryMethodIsBounded(t *testing.T) {
-	tier.Declare(t, 10*tier.Seconds)
+	tier.Declare(t, 11*tier.Seconds)
 	m := newSharedMemberOver(t, false, withSettings("max-request-bytes=65536"), func(c *server.Config) { c.CallerMemory = 4 * testShare })
 	methods := m.listMethods()
 	for method := range methods {

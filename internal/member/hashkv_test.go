@@ -11,10 +11,12 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // TestHashKV verifies that the chunked hash equals etcd's hash after random writes, deletions and compactions.
 func TestHashKV(t *testing.T) {
+	tier.Declare(t, 34*tier.Seconds)
 	t.Parallel()
 	p := newSingleMember(t)
 	client, s := p.etcd(), p.member.View().Server

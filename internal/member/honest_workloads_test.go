@@ -50,13 +50,13 @@ func (w honestWorkload) dir() string { return "/" + w.user + "/app" }
 // TestHonestWorkloads verifies that ordinary applications get no error from the member's protections. Their concurrency is
 // so moderate that plain etcd gives them none either. The test is not parallel, because other tests would use up the deadlines.
 func TestHonestWorkloads(t *testing.T) {
-	tier.Declare(t, 10*tier.Seconds, tier.MainPath, tier.FullSpeed)
+	tier.Declare(t, 11*tier.Seconds, tier.MainPath, tier.FullSpeed)
 	runHonestWorkloads(t, func(*sharedMember, honestWorkload) {})
 }
 
 // TestHonestWorkloadsWithTombstones is TestHonestWorkloads on a database that has many deleted keys, which every range pays for.
 func TestHonestWorkloadsWithTombstones(t *testing.T) {
-	tier.Declare(t, 10*tier.Seconds, tier.FullSpeed)
+	tier.Declare(t, 23*tier.Seconds, tier.FullSpeed)
 	runHonestWorkloads(t, func(m *sharedMember, w honestWorkload) { addDeletedKeys(t, m.root, w.dir()+"/", w.deletedKeys) })
 }
 

@@ -153,7 +153,7 @@ func describeProgress(d volume.Disk) string {
 // TestJoinKilledAtAnyTime verifies that a learner joins although it is killed repeatedly, from before its
 // authorization until it has caught up.
 func TestJoinKilledAtAnyTime(t *testing.T) {
-	tier.Declare(t, 10*tier.Seconds)
+	tier.Declare(t, 17*tier.Seconds)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		keys, size int

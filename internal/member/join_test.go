@@ -183,7 +183,7 @@ func TestJoinFromSnapshot(t *testing.T) {
 // TestJoinByALargeDatabase verifies that etcd is not restarted if a restart would take longer than waiting, and that
 // the learner can still be promoted immediately.
 func TestJoinByALargeDatabase(t *testing.T) {
-	tier.Declare(t, 10*tier.Seconds)
+	tier.Declare(t, 12*tier.Seconds)
 	t.Parallel()
 	voter, p, req := newClusterWithLearner(t)
 	putKeysParallel(t, voter, 1+server.QuickRestartBytes/100_000, 100_000)
@@ -206,7 +206,7 @@ func TestJoinByALargeDatabase(t *testing.T) {
 // TestJoinByALargeDatabaseThatLoadsQuickly verifies that etcd is restarted for a large database that loads quickly. A
 // race inside etcd decides whether the restart is needed.
 func TestJoinByALargeDatabaseThatLoadsQuickly(t *testing.T) {
-	tier.Declare(t, 10*tier.Seconds)
+	tier.Declare(t, 8*tier.Seconds)
 	t.Parallel()
 	voter, p, req := newClusterWithLearner(t)
 	putKeysParallel(t, voter, 1+server.QuickRestartBytes/100_000, 100_000)

@@ -26,7 +26,7 @@ import (
 // TestOldWatch verifies that a watch from an old revision gets what etcd would give, and that its user pays for what cannot
 // be skipped. It does not run in parallel, because it measures the allocations of the process.
 func TestOldWatch(t *testing.T) {
-	tier.Declare(t, 10*tier.Seconds)
+	tier.Declare(t, 8*tier.Seconds)
 	t.Run("same responses as etcd", testSameWatchResponses)
 	m := newSharedMember(t)
 	early, slow := m.addUser("early"), m.addUser("slow")

@@ -79,7 +79,7 @@ func (spec restoreSpec) stageAndAuthorize(agent *Member, volumeID string) error 
 // change. After each kill, the snapshot is complete or absent, and the data is usable or absent. The final retry must
 // restore all data.
 func TestRestoreKilledAtEachChange(t *testing.T) {
-	tier.Declare(t, 10*tier.Seconds)
+	tier.Declare(t, 12*tier.Seconds)
 	t.Parallel()
 	s := newSnapshot(t)
 	file := s.writeFile(t)

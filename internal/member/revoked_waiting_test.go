@@ -36,7 +36,7 @@ const invalidToken = "invalid auth token"
 
 // TestRevokedWhileWaitingForShare is TestRevokedWhileWaiting for requests that wait for their user's share of time.
 func TestRevokedWhileWaitingForShare(t *testing.T) {
-	tier.Declare(t, 10*tier.Seconds, tier.MainPath, tier.FullSpeed)
+	tier.Declare(t, 14*tier.Seconds, tier.MainPath, tier.FullSpeed)
 	t.Parallel()
 	m := newSharedMember(t)
 	costly, token := txnOf(m.compareLargeValue("/blue/k", 50), clientv3.OpGet("/blue/secret")), m.logIn("blue")

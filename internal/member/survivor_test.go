@@ -232,7 +232,7 @@ func TestLearnerCannotBeSurvivor(t *testing.T) {
 // TestSurviveKilledAtEachChange kills a fork before each of its file changes, and kills the retry at another
 // change. The next start must complete the recovery without losing a write.
 func TestSurviveKilledAtEachChange(t *testing.T) {
-	tier.Declare(t, 10*tier.Seconds)
+	tier.Declare(t, 8*tier.Seconds)
 	t.Parallel()
 	survivor := newCrashedMember(t, true)
 	sweepByNumber(t, 24, func(t *testing.T, n int) bool { return survivor.killAndResume(t, killSpec{ChangeNumber: n}, 1+n%23) })
@@ -249,7 +249,7 @@ func TestSurviveKilledAtEachChange(t *testing.T) {
 
 // TestSurviveInPlaceKilledAtEachChange is TestSurviveKilledAtEachChange on a volume without room for a copy.
 func TestSurviveInPlaceKilledAtEachChange(t *testing.T) {
-	tier.Declare(t, 10*tier.Seconds)
+	tier.Declare(t, 11*tier.Seconds)
 	t.Parallel()
 	survivor := newCrashedMember(t, false)
 	sweepByNumber(t, 24, func(t *testing.T, n int) bool { return survivor.killAndResume(t, killSpec{ChangeNumber: n}, 1+n%23) })

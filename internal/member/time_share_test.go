@@ -18,7 +18,7 @@ import (
 
 // TestTimeShare verifies that the writes of others do not wait for the queue of one user's costly requests, and that none of them fails.
 func TestTimeShare(t *testing.T) {
-	tier.Declare(t, 10*tier.Seconds, tier.FullSpeed)
+	tier.Declare(t, 26*tier.Seconds, tier.FullSpeed)
 	t.Parallel()
 	for name, test := range map[string]func(*testing.T, *sharedMember){
 		"costly comparisons":     testCostlyComparisons,
@@ -119,7 +119,7 @@ func testLargeLease(_ *testing.T, m *sharedMember) {
 
 // TestOrdinaryBatches verifies that a user other than root can send what applications send.
 func TestOrdinaryBatches(t *testing.T) {
-	tier.Declare(t, 10*tier.Seconds, tier.MainPath, tier.FullSpeed)
+	tier.Declare(t, 7*tier.Seconds, tier.MainPath, tier.FullSpeed)
 	t.Parallel()
 	m := newSharedMember(t)
 	putKey(t, m.blue, "/blue/leader", "me")

@@ -76,7 +76,7 @@ func (c caller) listRequests() []request {
 
 // TestSameAnswersAsEtcd fails unless differences.txt has exactly the answers that differ, each with a reason.
 func TestSameAnswersAsEtcd(t *testing.T) {
-	tier.Declare(t, 60*tier.Seconds)
+	tier.Declare(t, 13*tier.Seconds)
 	grpclog.SetLoggerV2(grpclog.NewLoggerV2(io.Discard, io.Discard, io.Discard)) // The gateways log each stream that a client closes.
 	explained := readDifferences(t)
 	var found []difference

@@ -31,7 +31,7 @@ const maxCRDCost, maxExpressionCost = 100_000_000, 10_000_000
 // TestCRDLimits verifies that client-side `kubectl apply` can install each CRD, and reports how much of the API server's limits
 // each uses. It also writes the report to the file in QUORATE_CRD_REPORT.
 func TestCRDLimits(t *testing.T) {
-	tier.Declare(t, 2*tier.Seconds, tier.OldestKubernetes)
+	tier.Declare(t, 3*tier.Seconds, tier.OldestKubernetes)
 	var report strings.Builder
 	fmt.Fprintf(&report, "Use of the limits, with costs as Kubernetes %s estimates them:\n", readServerVersion(t))
 	table := tabwriter.NewWriter(&report, 0, 0, 3, ' ', 0)

@@ -12,7 +12,7 @@ import (
 
 // TestFleet takes 50 clusters through their life with idle polling on. Half of them share a namespace.
 func TestFleet(t *testing.T) {
-	tier.Declare(t, 60*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 84*tier.Seconds, tier.MainPath)
 	f := newFixture(t)
 	operator := f.startOperator(OperatorOptions{Args: []string{"--idle-polling-above=0"}})
 	all := slices.Concat(f.NewClusters(25, "shared"), f.NewClusters(25, ""))

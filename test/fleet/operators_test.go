@@ -39,7 +39,7 @@ func isManagedBy(o *Operator) func(*Cluster) bool {
 
 // TestHandover divides namespaces between two operators, and moves clusters without restarting a member or an operator.
 func TestHandover(t *testing.T) {
-	tier.Declare(t, 60*tier.Seconds, tier.MainPath)
+	tier.Declare(t, 14*tier.Seconds, tier.MainPath)
 	f := newFixture(t)
 	east, moving, west := f.seed(1, "east"), f.seed(3, "moving"), f.NewClusters(1, "west")
 	first := f.startOperator(OperatorOptions{Args: []string{"--watch-namespaces=east,moving"}})

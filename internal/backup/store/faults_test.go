@@ -185,7 +185,7 @@ func TestNoSuchHost(t *testing.T) {
 // TestUnresponsiveServer verifies that every call returns within a small multiple of the stall timeout if the server
 // reads requests but never responds.
 func TestUnresponsiveServer(t *testing.T) {
-	tier.Declare(t, 10*tier.Seconds)
+	tier.Declare(t, 82*tier.Seconds)
 	cert := newCertificate(t)
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)

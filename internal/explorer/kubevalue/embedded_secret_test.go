@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/quorate/quorate/test/tier"
 )
 
 const (
@@ -49,6 +51,7 @@ func csvOfSize(size int) string {
 }
 
 func TestEmbeddedSecrets(t *testing.T) {
+	tier.Declare(t, 42*tier.Seconds)
 	csv := csvOfSize(20 << 20)
 	for name, stored := range map[string]string{
 		"manifest":                   secretYAML,
@@ -134,6 +137,7 @@ func TestValuesThatAreNoSecrets(t *testing.T) {
 }
 
 func TestLargeGzipIsNotHeldInMemory(t *testing.T) {
+	tier.Declare(t, 26*tier.Seconds)
 	stored := []byte(gzipped(csvOfSize(80 << 20)))
 	checkAllocationLimit(t, func() {
 		if HasSecrets(stored) {

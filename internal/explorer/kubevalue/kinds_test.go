@@ -11,8 +11,6 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/runtime"
-
-	"github.com/quorate/quorate/test/tier"
 )
 
 // loadAPIFixtures returns the test fixtures of k8s.io/api for a Kubernetes release: one encoded object of each kind,
@@ -50,7 +48,6 @@ var neverStored = map[string]bool{
 }
 
 func TestEveryKindRoundTrips(t *testing.T) {
-	tier.Declare(t, 10*tier.Seconds)
 	currentKinds := loadAPIFixtures(t, "HEAD")
 	releases := []string{"HEAD", "v1.36.0", "v1.35.0", "v1.34.0"}
 	if testing.Short() {
@@ -86,7 +83,6 @@ func TestEveryKindRoundTrips(t *testing.T) {
 // TestUnknownFieldIsNeverLost verifies that any unknown field, such as one from a newer Kubernetes, makes an object
 // read-only.
 func TestUnknownFieldIsNeverLost(t *testing.T) {
-	tier.Declare(t, 10*tier.Seconds)
 	unknownFields := map[string][]byte{
 		"a string":         protowire.AppendString(protowire.AppendTag(nil, 99, protowire.BytesType), "new"),
 		"a boolean":        protowire.AppendVarint(protowire.AppendTag(nil, 99, protowire.VarintType), 0), // False can differ from unset.

@@ -179,7 +179,7 @@ func TestKillAndRepeat(t *testing.T) {
 
 // TestKillUndo verifies that --undo can be repeated, and that an import can follow half of it.
 func TestKillUndo(t *testing.T) {
-	tier.Declare(t, 10*tier.Seconds)
+	tier.Declare(t, 6*tier.Seconds)
 	t.Parallel()
 	for _, next := range []string{" --undo", ""} {
 		t.Run("then"+next, func(t *testing.T) {
@@ -370,7 +370,7 @@ func TestUnusableCAStopsMove(t *testing.T) {
 
 // TestFailures verifies that each refusal and each failure leaves the source as it was, and no target.
 func TestFailures(t *testing.T) {
-	tier.Declare(t, 10*tier.Seconds)
+	tier.Declare(t, 12*tier.Seconds)
 	t.Parallel()
 	type cluster = *v1alpha1.EtcdCluster
 	const withFile = "old -f - --yes"
