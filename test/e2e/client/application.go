@@ -67,6 +67,7 @@ func (r *runner) runApplication(ctx context.Context, listenAddress string) error
 		return err
 	}
 	go a.watch(ctx, revision+1)
+	go a.logLostLock(ctx)
 	running, stop := context.WithCancel(ctx)
 	defer stop()
 	var loops sync.WaitGroup
@@ -180,6 +181,18 @@ func (a *application) tryLock(ctx context.Context) bool {
 	}
 	session, err := concurrency.NewSession(c, concurrency.WithContext(ctx))
 	return err == nil && concurrency.NewMutex(session, lockPrefix).TryLock(ctx) == nil
+}
+
+// logLostLock prints when the owner gives its lock up. The remaining TTL tells whether etcd has ended the lease, or only the client.
+func (a *application) logLostLock(ctx context.Context) {
+	<-a.lock.Done()
+	lostAt := time.Now().Format(time.StampMilli)
+	lease, err := a.client.TimeToLive(ctx, a.lock.Lease())
+	if err != nil {
+		fmt.Printf("%s the lock is lost, and its lease cannot be read: %v\n", lostAt, err)
+		return
+	}
+	fmt.Printf("%s the lock is lost, and its lease has a TTL of %d\n", lostAt, lease.TTL)
 }
 
 func (a *application) hasLostLock() bool {
