@@ -12,7 +12,7 @@ import (
 // TestAdopt verifies that an EtcdCluster that is deleted and re-created with fewer or more replicas adopts the
 // existing etcd cluster, and then scales it to the new size.
 func TestAdopt(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 43*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("demo", 3)

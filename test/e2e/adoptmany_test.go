@@ -23,7 +23,7 @@ import (
 // TestAdoptManyBackups adopts the hourly backups of 100 days from a store with latency, and then lets retention delete them. Each takes one
 // Job. One backup is exempted here, and one as another Kubernetes would. The test logs how long each step takes.
 func TestAdoptManyBackups(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 134*tier.Seconds, tier.S3Server)
 	const count = 2400
 	ns := newNamespace(t)
 	st := ns.startStore("store")

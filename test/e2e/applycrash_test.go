@@ -24,7 +24,7 @@ import (
 // TestLogCrashesEtcd verifies both ways back from a log entry on which every member panics. The EtcdRestore that the
 // condition names recovers every earlier write, including one that was only in the log. A backup can be restored too.
 func TestLogCrashesEtcd(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 86*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())

@@ -18,7 +18,7 @@ import (
 // TestArchiveFaults verifies that a compaction during an outage of the store leads to one new base. A lost archiver, a rollout, new CAs
 // and a replacement need none: their writes come back from the archive alone.
 func TestArchiveFaults(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 142*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	s.apply(s.storeManifest("main", protectedByKeys), scheduleManifest(archiveEverySecond))
@@ -72,7 +72,7 @@ func (s *site) waitForArchiveWithGaps(gaps int64) v1alpha1.ArchiveStatus {
 // TestBaseDeleted verifies that the loss of the only backup shows within two minutes, and cures itself. It then verifies that a hibernation
 // archives its last write, although the next segment is not due.
 func TestBaseDeleted(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 126*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	manifests := []string{

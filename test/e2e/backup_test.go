@@ -119,7 +119,7 @@ func (b *backup) deleteData() {
 // TestBackupS3 verifies that an EtcdBackup stores data and a manifest in S3, and verifies them by reading them back.
 // Deleting the EtcdBackup keeps the data; the delete-data annotation deletes both.
 func TestBackupS3(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 19*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	ns := newNamespace(t)
 	st := ns.startStore("store")
@@ -164,7 +164,7 @@ func (st *store) listKeys(prefix string) (names []string) {
 
 // TestBackupVolume verifies that a backup can be stored on a volume, and that its Job verifies it by restoring it.
 func TestBackupVolume(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 19*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())
@@ -193,7 +193,7 @@ func newBackupPVC() *corev1.PersistentVolumeClaim {
 // TestBackupEncrypted verifies that an encrypted backup contains no plaintext and leaks no key. A backup that the
 // configured key cannot decrypt fails with WrongKey and gets no manifest.
 func TestBackupEncrypted(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Promise, tier.S3Server)
+	tier.Declare(t, 89*tier.Seconds, tier.Promise, tier.S3Server)
 	t.Parallel()
 	ns := newNamespace(t)
 	st := ns.startStoreServer("store")
@@ -241,7 +241,7 @@ func newMismatchedAgeSecret(t *testing.T, name string) *corev1.Secret {
 
 // TestBackupRefused verifies that each kind of rejection by the store fails the backup, and the store's check, with a specific reason.
 func TestBackupRefused(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 143*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	ns := newNamespace(t)
 	st := ns.startStore("store")

@@ -20,7 +20,7 @@ import (
 // TestManualBackupIsProtected verifies that backups from the plugin and from a manifest get the encryption and the signature of
 // the cluster's store, so that they neither leak data nor stop a disaster recovery.
 func TestManualBackupIsProtected(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 74*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	manifests := []string{s.storeManifest("main", protectedByKeys), clusterManifest("storeName: main", continueFromStore), scheduleManifest()}

@@ -25,7 +25,7 @@ import (
 // TestLateMember verifies the bootstrap when one pod starts late. Before status.record.bootstrap is recorded, all members
 // wait for that pod. Afterwards, the other members form the cluster and the late member joins it.
 func TestLateMember(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 37*tier.Seconds)
 	t.Parallel()
 	t.Run("before the bootstrap is recorded", testLateBeforeBootstrap)
 	t.Run("after the bootstrap is recorded", testLateDuringBootstrap)
@@ -154,7 +154,7 @@ func (c *cluster) assertSingleCluster() {
 // started, but before the first quorum. All volumes are wiped, even if the operator crashes meanwhile, and the cluster
 // is bootstrapped with a new token.
 func TestDiskLostAtBootstrap(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.FaultyOperator)
+	tier.Declare(t, 38*tier.Seconds, tier.FaultyOperator)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator(withCrashAt("before:AuthorizeVolumes"))

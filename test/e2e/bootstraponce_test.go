@@ -17,7 +17,7 @@ import (
 // is lost, and the same manifest is reapplied. The remaining volumes resume the cluster, and the empty one joins as a
 // new member.
 func TestBootstrappedOnce(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Promise)
+	tier.Declare(t, 31*tier.Seconds, tier.Promise)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("demo", 3)

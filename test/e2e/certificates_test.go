@@ -16,7 +16,7 @@ import (
 // TestLeafRotation verifies that certificates due for renewal are reissued, and that members load them without a
 // restart. New client connections never fail meanwhile, with either the old or the new client certificate.
 func TestLeafRotation(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 16*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator(withFlag("--secret-interval=1s"))

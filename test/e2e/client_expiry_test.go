@@ -26,7 +26,7 @@ import (
 // TestClientCertificateExpiry connects two clients whose certificates then pass their renewal. Only the one that does not load its
 // new certificate is reported, and both keep working. The test signs the certificates itself, because the shortest validity is an hour.
 func TestClientCertificateExpiry(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 34*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 1)
 	secret := &corev1.Secret{}

@@ -31,7 +31,7 @@ import (
 // TestClusterChart installs, upgrades and uninstalls the chart of one cluster. A second installation finds the data, and
 // restores an encrypted backup of the first. Removing the last user revokes it, in an upgrade and between two installations.
 func TestClusterChart(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Helm)
+	tier.Declare(t, 94*tier.Seconds, tier.Helm)
 	t.Parallel()
 	ns := newNamespace(t)
 	chart, c := testEnv.repoPath("charts/etcd-cluster"), &cluster{ns, "demo"}
@@ -78,7 +78,7 @@ func TestClusterChart(t *testing.T) {
 
 // TestClusterChartExamples connects with the scheme, the Service and the Secret that the values for each application name.
 func TestClusterChartExamples(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Helm)
+	tier.Declare(t, 52*tier.Seconds, tier.Helm)
 	t.Parallel()
 	ns, chart := newNamespace(t), testEnv.repoPath("charts/etcd-cluster")
 	kubectl(t, "-n", ns.name, "apply", "-f", chart+"/examples/mayastor-network-policy.yaml", "--dry-run=server")
@@ -118,7 +118,7 @@ func TestClusterChartExamples(t *testing.T) {
 
 // TestClusterChartRootPassword follows docs/bitnami-values.md, and logs in as root over HTTP after the users have changed.
 func TestClusterChartRootPassword(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Helm)
+	tier.Declare(t, 22*tier.Seconds, tier.Helm)
 	t.Parallel()
 	ns := newNamespace(t)
 	c, page := &cluster{ns, "demo"}, ns.loadDocPage("docs/bitnami-values.md")

@@ -29,7 +29,7 @@ import (
 // TestVolumesFromSnapshots verifies a namespace that is restored from older snapshots of its volumes, under its own name. All
 // objects are new, so the operator remembers nothing. No client ever sees a revision twice.
 func TestVolumesFromSnapshots(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.StartOnCopies, tier.S3Server)
+	tier.Declare(t, 282*tier.Seconds, tier.StartOnCopies, tier.S3Server)
 	t.Parallel()
 	t.Run("without a store", testSnapshotsWithoutStore)
 	t.Run("restore from the store", func(t *testing.T) {

@@ -29,7 +29,7 @@ import (
 // running original. No copied member starts, and the original loses no member or write. The procedure that the
 // condition recommends creates a separate cluster from the copied data.
 func TestCopiedVolumes(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 75*tier.Seconds)
 	t.Parallel()
 	dir := t.TempDir() // created first, so that it is removed last
 	original, staging := newNamespace(t), newNamespace(t)

@@ -20,7 +20,7 @@ import (
 // twice is replaced, even if the follower restarts in between. A single member cannot be compared, and its backup
 // reports that.
 func TestSilentCorruption(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 121*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator(withFlag("--compare-interval=5s"))

@@ -30,7 +30,7 @@ import (
 // while their databases hold every write. The stale member is not chosen as the survivor, and no volume is deleted.
 // The EtcdRestore that the condition recommends recovers every write. The same holds for a single-member cluster.
 func TestCorruptLogs(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 75*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createCluster("demo", 3, func(c *v1alpha1.EtcdCluster) {

@@ -23,7 +23,7 @@ import (
 
 // TestCreate verifies that an EtcdCluster with three members or with one becomes a working etcd cluster.
 func TestCreate(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.MainPath, tier.Create)
+	tier.Declare(t, 25*tier.Seconds, tier.MainPath, tier.Create)
 	t.Parallel()
 	t.Run("three", func(t *testing.T) {
 		t.Parallel()

@@ -15,7 +15,7 @@ import (
 
 // TestReplaceDamagedPage verifies that a member is replaced if one block in the middle of its database is lost.
 func TestReplaceDamagedPage(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 32*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	keys := c.writeKeysWith(c.dial(c.memberName(1)), "before", 200)

@@ -17,7 +17,7 @@ const defaultClassAnnotation = "storageclass.kubernetes.io/is-default-class"
 // TestNoDefaultStorageClass verifies that a PVC without a StorageClass is reported, and that the cluster starts once a
 // default class exists. It is not parallel, because it unsets the default class for all tests.
 func TestNoDefaultStorageClass(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 10*tier.Seconds)
 	restore := unsetDefaultClass(t)
 	ns := newNamespace(t)
 	c := ns.createCluster("demo", 1)
@@ -28,7 +28,7 @@ func TestNoDefaultStorageClass(t *testing.T) {
 
 // TestRemovedStorageClass verifies that a cluster forms on the default StorageClass once a wrong one is removed.
 func TestRemovedStorageClass(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 18*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createCluster("demo", 1, withStorageClass("fsat"))
 	c.waitForStalled("NoStorageClass", `"fsat"`)

@@ -22,7 +22,7 @@ import (
 // TestDeleteEverythingByLabel verifies that deleting all PVCs and pods of a healthy cluster only restarts it. It then
 // runs both commands of a refusal.
 func TestDeleteEverythingByLabel(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Promise)
+	tier.Declare(t, 56*tier.Seconds, tier.Promise)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("demo", 3)

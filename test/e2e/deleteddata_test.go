@@ -17,7 +17,7 @@ import (
 // TestRestoreOfDeletedData verifies that a cluster without a schedule stops counting a backup whose data an EtcdRestore has not found
 // or found damaged, and counts it again once a restore has read it.
 func TestRestoreOfDeletedData(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 71*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	s.apply(s.storeManifest("main", protectedByKeys))

@@ -20,7 +20,7 @@ import (
 // bring back the newest encrypted and signed backup each time that the namespace is lost. A store whose object is missing, or whose
 // server is down, does not count as empty. The backups from before the disasters stay usable without their EtcdBackups.
 func TestDisasterTwice(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 238*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	backupStore, etcdCluster := s.storeManifest("main", protectedByKeys), clusterManifest("storeName: main", continueFromStore)

@@ -20,7 +20,7 @@ const archiveEverySecond = "archive: {interval: 1s}"
 // TestDisasterLosesSeconds verifies that the same manifests bring back writes that only the encrypted and signed archive has,
 // each time that the namespace is lost.
 func TestDisasterLosesSeconds(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 128*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	manifests := []string{s.storeManifest("main", protectedByKeys), clusterManifest("storeName: main", continueFromStore), scheduleManifest(archiveEverySecond)}
@@ -50,7 +50,7 @@ func TestDisasterLosesSeconds(t *testing.T) {
 // TestDisasterAfterRestore verifies that a disaster between a restore and its first backup neither loses the later writes nor
 // brings back the mistake that the restore has undone. A quota stands in for a first backup that takes long.
 func TestDisasterAfterRestore(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 130*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	manifests := []string{s.storeManifest("main", protectedByKeys), clusterManifest("storeName: main", continueFromStore), scheduleManifest(archiveEverySecond)}

@@ -19,7 +19,7 @@ import (
 // new pod occupies the node that another member's volume is bound to. All nodes are cordoned during the wake-up, so
 // that the test can bind that pod before the scheduler binds any.
 func TestWakeDisplaced(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 13*tier.Seconds)
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	keys, before, contestedNode := c.writeKeys("before", 20), c.identities(), c.pod(c.memberName(1)).Spec.NodeName
 	c.update(withHibernated(true))

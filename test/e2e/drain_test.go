@@ -23,7 +23,7 @@ import (
 // TestDrain verifies a drain of the leader's node. The PodDisruptionBudget allows one eviction but not a second,
 // clients lose no write, and the member returns when its node is uncordoned.
 func TestDrain(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 34*tier.Seconds)
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	v := c.chooseVictim()
 	before := c.identities()
@@ -54,7 +54,7 @@ func TestDrain(t *testing.T) {
 // TestDrainDuringRemoval verifies that no other member can be evicted once a healthy member is removed for
 // replacement, although the removed member's pod stays ready for a moment.
 func TestDrainDuringRemoval(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 22*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	before, etcdClient := c.identities(), c.dial(c.memberName(0))

@@ -27,7 +27,7 @@ import (
 // TestDrift verifies that deleted objects are re-created and modified objects are reverted, without restarting a
 // member. A lost CA of a formed cluster is never replaced, and restoring its Secret resolves the problem.
 func TestDrift(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 85*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator(withFlag("--secret-interval=1s"))

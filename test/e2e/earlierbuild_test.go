@@ -34,7 +34,7 @@ const (
 //
 // It is not parallel, because it replaces the CRDs.
 func TestUpgradeFromEarlierBuild(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.UpgradeOperator, tier.Kubelets, tier.Helm)
+	tier.Declare(t, 211*tier.Seconds, tier.UpgradeOperator, tier.Kubelets, tier.Helm)
 	oldChart := filepath.Join(buildCommit(t, findEarlierCommit(t)), "charts/quorate")
 	uninstallQuorate(t)
 	r := newNamespace(t).newHelmRelease("quorate")

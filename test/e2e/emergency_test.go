@@ -23,7 +23,7 @@ import (
 // TestEmergencyPage runs every command of docs/emergency.md in the situation that the page describes, and checks the data afterwards.
 // It fails if it runs a command that the page lacks, or if the page has one that it has not run.
 func TestEmergencyPage(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.S3Server, tier.Helm)
+	tier.Declare(t, 498*tier.Seconds, tier.Kubelets, tier.S3Server, tier.Helm)
 	t.Parallel()
 	page, err := docs.LoadPage(testEnv.repoPath(), "docs/emergency.md")
 	must(t, err)

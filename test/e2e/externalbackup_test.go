@@ -16,7 +16,7 @@ import (
 // TestExternalBackup backs up an etcd by its endpoint and a Secret alone. The backups pass a drill, work with the
 // plugin, and begin an EtcdCluster.
 func TestExternalBackup(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 67*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("demo", 1)

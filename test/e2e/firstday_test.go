@@ -20,7 +20,7 @@ import (
 // TestFirstDayAsks takes the production sample through its first day, and then through a disaster with a mistyped prefix. The
 // manifest from git has the first day's annotation. The cluster must not start empty, and its first advice must find the data.
 func TestFirstDayAsks(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.RecoverFromBucket, tier.S3Server)
+	tier.Declare(t, 68*tier.Seconds, tier.RecoverFromBucket, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	s.name = "production"

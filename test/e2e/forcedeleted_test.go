@@ -25,7 +25,7 @@ import (
 // keeps its ID and volume, no acknowledged write is lost, and no recovery from a survivor starts although the policy
 // allows it.
 func TestForceDeleted(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 58*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, func(c *v1alpha1.EtcdCluster) {
 		c.Spec.QuorumLoss.Policy, c.Spec.QuorumLoss.After = v1alpha1.QuorumLossSurvivor, &v1alpha1.Duration{Duration: 10 * time.Second}

@@ -21,7 +21,7 @@ import (
 // TestFullStop verifies that in a hibernation and in a restore no member drains or hands over, and that the archive still gets the
 // last write of clients that write until the end.
 func TestFullStop(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 101*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	s.apply(s.storeManifest("main", protectedByKeys), scheduleManifest("archive: {interval: 1m}"))
@@ -92,7 +92,7 @@ func (s *site) stopAllUnderLoad(stop func()) (lastWrite int64) {
 
 // TestHibernateWithoutStore verifies that a hibernation which waits for a store can be called off, and otherwise ends with what is missing.
 func TestHibernateWithoutStore(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 61*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	s.apply(s.storeManifest("main", protectedByKeys), scheduleManifest(archiveEverySecond))

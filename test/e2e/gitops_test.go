@@ -27,7 +27,7 @@ import (
 // wait for Current and abort on Failed. An object must be InProgress until all work is done, become Current once, and
 // be Failed only if a user must intervene.
 func TestStatusForGitOps(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server, tier.OlderPatch)
+	tier.Declare(t, 125*tier.Seconds, tier.S3Server, tier.OlderPatch)
 	t.Parallel()
 	ns := newNamespace(t)
 	recorder := ns.startKstatusRecorder()

@@ -14,7 +14,7 @@ import (
 
 // TestCreateFromGo verifies that the example in docs/go.md creates a cluster and exits when the cluster is ready.
 func TestCreateFromGo(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 15*tier.Seconds)
 	t.Parallel()
 	ns, dir := newNamespace(t), t.TempDir()
 	source, binary := filepath.Join(dir, "create.go"), filepath.Join(dir, "create")

@@ -22,7 +22,7 @@ import (
 // TestHibernate verifies that hibernation stops all pods together and keeps the PVCs and Secrets, and that the same
 // cluster wakes up with the same data. Spec changes made during hibernation are applied after the wake-up.
 func TestHibernate(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 42*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	keys, before, o := c.writeKeys("before", 20), c.identities(), c.waitForReady()

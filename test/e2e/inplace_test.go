@@ -77,7 +77,7 @@ func TestResizeBeyondQuota(t *testing.T) {
 // TestQuotaAfterThePod verifies that a member keeps its pod when a quota created later would reject the next pod, even
 // one that is no larger.
 func TestQuotaAfterThePod(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 17*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("demo", 1, withSmallRequests)

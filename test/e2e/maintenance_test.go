@@ -24,7 +24,7 @@ import (
 // TestHistoryNeverFills verifies the default, with authentication on. A steady writer never reaches the quota, a burst
 // that does is recovered from, and live keys cause a warning whose advice ends it.
 func TestHistoryNeverFills(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 160*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, withBackendQuota("16Mi"), withAuth(v1alpha1.AuthEnabled))
 	before, client, value := c.identities(), c.client(), strings.Repeat("v", 32<<10)
@@ -74,7 +74,7 @@ func TestHistoryNeverFills(t *testing.T) {
 // TestNoSpace verifies that the status reports a database that old revisions fill. Once the spec allows compaction, etcd accepts
 // writes again without a restart.
 func TestNoSpace(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 66*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, withBackendQuota("16Mi"), withCompaction(v1alpha1.CompactNever))
 	before := c.identities()
@@ -90,7 +90,7 @@ func TestNoSpace(t *testing.T) {
 
 // TestRestoreAboveQuota recovers with a manifest that lacks a later increase of the quota. The status must say so before a write fails.
 func TestRestoreAboveQuota(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 39*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())
@@ -112,7 +112,7 @@ func TestRestoreAboveQuota(t *testing.T) {
 
 // TestDefragment verifies that the members are defragmented one at a time, the leader last, while clients write.
 func TestDefragment(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 31*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, func(o *v1alpha1.EtcdCluster) {
 		o.Spec.Maintenance.Defragmentation = v1alpha1.Defragmentation{

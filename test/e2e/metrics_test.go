@@ -27,7 +27,7 @@ const metricsPort = 8443
 // TestMetrics verifies that the operator serves metrics only to clients that the API server authenticates and
 // authorizes, and that they include each cluster's series.
 func TestMetrics(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 9*tier.Seconds)
 	t.Parallel()
 	c := sharedCluster(t)
 	ns := newNamespace(t)

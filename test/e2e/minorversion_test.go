@@ -20,7 +20,7 @@ import (
 // TestUpgradeTwoMinors verifies that one edit upgrades 3.5 to 3.7 under load, with a linearizable history and a feature
 // gate that 3.6 does not have. A watch can resume from before the upgrade, and no copy of the database is left.
 func TestUpgradeTwoMinors(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.OlderLines)
+	tier.Declare(t, 71*tier.Seconds, tier.OlderLines)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, withVersion(version35))
 	l := c.startLoad(lightLoad)
@@ -47,7 +47,7 @@ func TestUpgradeTwoMinors(t *testing.T) {
 // TestUpgradeWithOneMemberDown verifies that a minor version upgrade names the member that is down and restarts no
 // member until it returns.
 func TestUpgradeWithOneMemberDown(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.OlderLines)
+	tier.Declare(t, 31*tier.Seconds, tier.OlderLines)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, withVersion(version36))
 	keys := c.writeKeys("before", 20)
@@ -72,7 +72,7 @@ func TestUpgradeWithOneMemberDown(t *testing.T) {
 // TestDowngrade37to36 verifies a minor version downgrade through etcd's downgrade API, without a failed write. A
 // downgrade that is canceled before the first restart is undone completely.
 func TestDowngrade37to36(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.OlderLines)
+	tier.Declare(t, 56*tier.Seconds, tier.OlderLines)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	l := c.startLoad(lightLoad)
@@ -110,7 +110,7 @@ func TestDowngrade37to36(t *testing.T) {
 
 // TestDowngradeTwoMinors verifies that one edit downgrades 3.7 to 3.5, with a setting that has another name in 3.6.
 func TestDowngradeTwoMinors(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.OlderLines)
+	tier.Declare(t, 23*tier.Seconds, tier.OlderLines)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 1)
 	keys := c.writeKeys("before", 10)

@@ -29,7 +29,7 @@ import (
 // TestMoveFromBitnami follows docs/move.md under an application that keeps its address, its password, its watch and its lock.
 // Revisions, users and the names of single pods stay, also after the steps for Helm in docs/after-move.md. The source runs etcd 3.6.
 func TestMoveFromBitnami(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.Helm)
+	tier.Declare(t, 110*tier.Seconds, tier.Kubelets, tier.OlderLines, tier.Helm)
 	t.Parallel()
 	m := newBitnamiMove(t, bitnamiChart(), withFastReadiness)
 	app, oldHash := m.startApplicationPod(oldName), m.hashAtRevision(m.source, "the source", m.written)
@@ -68,7 +68,7 @@ func TestMoveFromBitnami(t *testing.T) {
 // TestMoveFromSubchart follows the steps for a subchart in docs/after-move.md. The application keeps its connections and its lock.
 // The printed manifest then changes nothing that matters, as when a GitOps tool applies it. The repair needs no StatefulSet.
 func TestMoveFromSubchart(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.Helm)
+	tier.Declare(t, 95*tier.Seconds, tier.Kubelets, tier.OlderLines, tier.Helm)
 	t.Parallel()
 	m := newBitnamiMove(t, writeParentChart(t), strings.ReplaceAll(withFastReadiness, "readinessProbe", "etcd.readinessProbe"))
 	app := m.startApplicationPod(oldName)

@@ -88,7 +88,7 @@ func TestMoveBetweenKubernetes(t *testing.T) {
 // TestMoveBack moves a cluster to another namespace, and back under its old name with the commands that its status and the plugin print.
 // Its clients keep their CA, although the old cluster would delete that with its volumes.
 func TestMoveBack(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 44*tier.Seconds)
 	t.Parallel()
 	home, away := &cluster{newNamespace(t), "demo"}, &cluster{newNamespace(t), "demo"}
 	home.create(newEtcdCluster(home.name, 1, func(o *v1alpha1.EtcdCluster) { o.Spec.Storage.WhenDeleted = v1alpha1.RetentionDelete }))

@@ -26,7 +26,7 @@ import (
 
 // TestMoveInterrupted verifies that at most one side accepts writes, and that a lock has at most one owner, wherever a move is interrupted.
 func TestMoveInterrupted(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 234*tier.Seconds)
 	t.Parallel()
 	for name, test := range map[string]func(*interruptedMove){
 		"continue": (*interruptedMove).testContinue, "cancel": (*interruptedMove).testCancel, "undo": (*interruptedMove).testUndo,

@@ -18,7 +18,7 @@ import (
 
 // TestMoveIntoProductionSample verifies that what the command says about the sample's authentication is what happens to the clients.
 func TestMoveIntoProductionSample(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Move)
+	tier.Declare(t, 76*tier.Seconds, tier.Move)
 	t.Parallel()
 
 	t.Run("source with authentication", func(t *testing.T) {

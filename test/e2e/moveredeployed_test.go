@@ -26,7 +26,7 @@ import (
 // TestMoveSurvivesRedeployment deploys the old release again after a move whose objects lack the label for the admission policy, as
 // those of an earlier release do. The cluster reports that, and the command in its message repairs it.
 func TestMoveSurvivesRedeployment(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.Helm)
+	tier.Declare(t, 303*tier.Seconds, tier.Kubelets, tier.OlderLines, tier.Helm)
 	t.Parallel()
 	for name, test := range map[string]func(*testing.T){
 		"upgrade": testUpgradeAfterMove, "rollback": testRollbackAfterMove, "ephemeral": testWritableSourceAfterMove,

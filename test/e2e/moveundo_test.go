@@ -17,7 +17,7 @@ import (
 // TestMoveUndoneWithSlowReadiness undoes a move whose source has stopped, and whose pods need the chart's 60 seconds to become ready.
 // The old Service has a ready endpoint at all times, and the source accepts writes when the command ends.
 func TestMoveUndoneWithSlowReadiness(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.Helm)
+	tier.Declare(t, 186*tier.Seconds, tier.Kubelets, tier.OlderLines, tier.Helm)
 	t.Parallel()
 	m := newBitnamiMove(t, bitnamiChart())
 	app := m.startApplicationPod(oldName)
@@ -69,7 +69,7 @@ func (ns *namespace) sampleEndpoints(service string) (stop func() (empty, total 
 // TestMoveFinishedOnKeptVolumes deletes the target after a source without persistence has stopped, so that its PVCs have the only copy.
 // No undo deletes them, and the section of docs/move.md that the command names finishes the move.
 func TestMoveFinishedOnKeptVolumes(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.Helm)
+	tier.Declare(t, 93*tier.Seconds, tier.Kubelets, tier.OlderLines, tier.Helm)
 	t.Parallel()
 	m := newBitnamiMove(t, bitnamiChart(), withFastReadiness, withoutPersistence)
 	app := m.startApplicationPod(oldName)

@@ -22,7 +22,7 @@ import (
 // their old data, and the plugin lists them while no object exists. A later, empty cluster reports them. No stored backup is deleted
 // or made again.
 func TestNamespaceRestored(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 53*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	ns := newNamespace(t)
 	st := ns.startStore("store")

@@ -19,7 +19,7 @@ import (
 // TestNewPodRefused verifies that a restart, a rollout and a restore do not stop the only member while newer
 // admission rules would reject its next pod. The rollout continues once the rules allow the pod.
 func TestNewPodRefused(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 80*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("demo", 1, withSmallRequests)
@@ -54,7 +54,7 @@ func TestNewPodRefused(t *testing.T) {
 // TestReplacementWouldBeRefused verifies that the requested replacement of a healthy member waits until Kubernetes
 // would accept its new pod and PVC.
 func TestReplacementWouldBeRefused(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 18*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("demo", 3, withSmallRequests)
@@ -109,7 +109,7 @@ func TestRestoreWouldBeRefused(t *testing.T) {
 // TestValidationPodMatchesMember verifies that a rollout, including its validation pod, succeeds when admission
 // requires every pod to have a label from spec.podTemplate and a minimum of memory.
 func TestValidationPodMatchesMember(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 12*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.createLimitRange("{type: Container, min: {memory: 64Mi}, default: {memory: 1Gi}}")

@@ -76,7 +76,7 @@ func (c *cluster) ordinal(member string) int {
 // accepting writes, and the condition names the annotation that declares the member lost. When the partition heals,
 // the member catches up under its old ID. When it is declared lost, it is removed and returns under a new ID.
 func TestUnreachableIsNotDead(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Promise, tier.Kubelets)
+	tier.Declare(t, 117*tier.Seconds, tier.Promise, tier.Kubelets)
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	v := c.chooseVictim()
 	before := c.identities()

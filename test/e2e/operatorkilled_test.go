@@ -19,7 +19,7 @@ var bootstrapActions = []string{
 // TestOperatorKilled verifies that the operator can crash before or after each action of a bootstrap. The next
 // operator process completes the same bootstrap, and exactly one cluster forms.
 func TestOperatorKilled(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.FaultyOperator)
+	tier.Declare(t, 325*tier.Seconds, tier.FaultyOperator)
 	t.Parallel()
 	for _, action := range bootstrapActions {
 		for _, moment := range []string{"before", "after"} {

@@ -14,7 +14,7 @@ import (
 
 // TestMissingMemberImage verifies that clusters keep working under an operator whose member image does not exist.
 func TestMissingMemberImage(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 40*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator()

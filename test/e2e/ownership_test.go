@@ -23,7 +23,7 @@ import (
 // TestNameTaken verifies that the operator never modifies an object that has a required name but that it does not own.
 // The condition names the object, and the cluster starts once the object is deleted.
 func TestNameTaken(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Promise)
+	tier.Declare(t, 44*tier.Seconds, tier.Promise)
 	t.Parallel()
 	ns := newNamespace(t)
 	label := map[string]string{"app": "theirs"}
@@ -73,7 +73,7 @@ func testNameConflict(ns *namespace, name string, foreignObject client.Object) {
 // work is pending, until the annotation assigns the cluster to the second one. Only a kubelet gives a pod the host name
 // by which an Event names its operator.
 func TestSecondOperator(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Promise, tier.Kubelets)
+	tier.Declare(t, 18*tier.Seconds, tier.Promise, tier.Kubelets)
 	t.Parallel()
 	ns, otherNS := newNamespace(t), newNamespace(t)
 	first := ns.installOperator()

@@ -92,7 +92,7 @@ func (c *cluster) waitForServerCert(cert []byte) {
 // TestBringYourOwnTLS verifies that a cluster forms with user-provided certificates and loads renewed ones without a
 // restart. Each kind of invalid certificate is reported with its Secret, spec field and key, and the cluster keeps serving.
 func TestBringYourOwnTLS(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 90*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator(withFlag("--secret-interval=1s"))

@@ -21,7 +21,7 @@ import (
 // TestPaused verifies that the operator does not create, repair or scale a paused cluster but keeps its status
 // accurate, and does the pending work after the pause.
 func TestPaused(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 36*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createCluster("demo", 1, withPaused(true))

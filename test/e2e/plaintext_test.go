@@ -16,7 +16,7 @@ import (
 // TestPlaintextMigration opens the client port to plaintext, and closes it again. In between, a client with only a password works
 // beside a client with TLS. The peer port and the control port never serve plaintext.
 func TestPlaintextMigration(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 57*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 1, withAuth(v1alpha1.AuthEnabled))
 	c.create(c.newEtcdUser("app", v1alpha1.CredentialsPassword, "/app/"))

@@ -31,7 +31,7 @@ import (
 // TestPrintedCommandsCure causes common faults on the README's cluster, runs the commands that the status prints, and checks the
 // cure and the data. A fault fails if one of its messages offers a changing command that none of its incidents runs.
 func TestPrintedCommandsCure(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 2306*tier.Seconds, tier.Kubelets, tier.S3Server)
 	t.Parallel()
 	for fault, plays := range map[string]incidents{
 		"full":          {"expandable": (*incident).fullDatabase, "fixed": (*incident).fullDatabaseOnFixedVolumes},

@@ -18,7 +18,7 @@ import (
 // TestPodsAskNoMetadataServer verifies that the tests' Kubernetes gives its pods the variables that keep an SDK from looking
 // for a cloud identity. A store without a Secret would otherwise get that of the host.
 func TestPodsAskNoMetadataServer(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.MainPath)
+	tier.Declare(t, 1*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	c := sharedCluster(t)
 	environment, err := os.ReadFile(fmt.Sprintf("/proc/%d/environ", c.findMemberProcess(c.memberName(0))))

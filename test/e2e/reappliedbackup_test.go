@@ -19,7 +19,7 @@ import (
 // If an attacker with write access to the store substitutes the old backup, a restore by name rejects it, and so does
 // a restore by location from a store that signs. Deleting the new backup's data keeps the old backup's data.
 func TestReappliedBackup(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 24*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())

@@ -19,7 +19,7 @@ import (
 // TestRecoveryAfterMove moves a cluster between two namespaces that share a store, and then loses each in turn. Every recovery has
 // all writes, by itself or after the first command that it prints.
 func TestRecoveryAfterMove(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 210*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	a := newSite(t)
 	b := &site{&cluster{newNamespace(t), a.name}, a.server}

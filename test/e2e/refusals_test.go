@@ -78,7 +78,7 @@ var stalledCases = []stalledCase{
 
 // TestRefusals verifies that an EtcdCluster that cannot work reports the cause and advice in its conditions.
 func TestRefusals(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 142*tier.Seconds)
 	t.Parallel()
 	for _, tc := range stalledCases {
 		t.Run(tc.name, func(t *testing.T) {

@@ -22,7 +22,7 @@ import (
 // affecting other members. The cases are a PVC deleted with its pod, a wiped volume, and a PVC deleted while another
 // member is down and its DNS name does not resolve.
 func TestReplaceLostVolume(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.MainPath, tier.Replace)
+	tier.Declare(t, 97*tier.Seconds, tier.MainPath, tier.Replace)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 5, withSoftSpread)
 	keys := c.writeKeys("before", 20)
@@ -77,7 +77,7 @@ func (c *cluster) measureReplacement(description string, ordinal int, before ide
 // TestReplaceCorrupt verifies that a member is replaced under a new ID if its WAL or database is damaged, or if it has
 // etcd's CORRUPT alarm. The alarm is cleared with the replacement.
 func TestReplaceCorrupt(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 63*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	keys := c.writeKeys("before", 200)
@@ -143,7 +143,7 @@ func TestTerminatingClaim(t *testing.T) {
 // TestOldDiskNeverReused verifies that scaling 3 -> 1 -> 3 uses new volumes and new member IDs, even if a user
 // retained an old volume and re-created its PVC.
 func TestOldDiskNeverReused(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 39*tier.Seconds)
 	t.Parallel()
 	// The retained volume is bound to its node, which the other new member may occupy.
 	c := newNamespace(t).createReadyCluster("demo", 3, withSoftSpread)

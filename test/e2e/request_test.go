@@ -13,7 +13,7 @@ import (
 // TestRolloutRestart verifies that `kubectl rollout restart` and `kubectl quorate restart` each restart every member
 // once, the leader last, without a failed write. Removing the requests restarts nothing.
 func TestRolloutRestart(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 71*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	c.moveLeader(c.memberName(2)) // this member would restart first by ordinal
@@ -49,7 +49,7 @@ func TestRolloutRestart(t *testing.T) {
 
 // TestRequestedMaintenance verifies move-leader, and defrag while automatic defragmentation is off.
 func TestRequestedMaintenance(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 20*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, func(o *v1alpha1.EtcdCluster) { o.Spec.Maintenance.Defragmentation.Policy = v1alpha1.DefragmentWhenFull })
 	keys, before, leader := c.writeKeys("before", 20), c.identities(), c.memberName(2)

@@ -16,7 +16,7 @@ import (
 
 // TestPodDeleted verifies that a follower and the leader keep their member IDs and data when their pods are deleted.
 func TestPodDeleted(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.MainPath)
+	tier.Declare(t, 19*tier.Seconds, tier.MainPath)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	before := c.waitForReady()
@@ -41,7 +41,7 @@ func TestPodDeleted(t *testing.T) {
 
 // TestAllPodsDeleted verifies that the cluster recovers without an operator when all its pods are force-deleted at once.
 func TestAllPodsDeleted(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Promise)
+	tier.Declare(t, 39*tier.Seconds, tier.Promise)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator()

@@ -47,7 +47,7 @@ func (c *cluster) assertRestored(keys *keySet, lastRevision int64) {
 // by name, as the newest in a store, and as the newest up to a given time. They have the same keys and distinct
 // cluster IDs.
 func TestRestoreNewCluster(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 44*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	ns := newNamespace(t)
 	st := ns.startStore("store")
@@ -85,7 +85,7 @@ func TestRestoreNewCluster(t *testing.T) {
 // TestRestoreForeignSnapshot verifies that a cluster bootstraps from a plain snapshot file in a store, as etcdctl
 // snapshot save writes it for any etcd. A file with a flipped bit is rejected, and no volume is changed.
 func TestRestoreForeignSnapshot(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 43*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	ns := newNamespace(t)
 	st := ns.startStore("store")
@@ -125,7 +125,7 @@ func TestRestoreForeignSnapshot(t *testing.T) {
 
 // TestRestoreMissing verifies that a cluster whose backup does not exist reports the cause and does not bootstrap empty.
 func TestRestoreMissing(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 5*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createCluster("demo", 1, withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "nowhere"}))
@@ -138,7 +138,7 @@ func TestRestoreMissing(t *testing.T) {
 // TestRestoreFromVolume verifies that a backup on a volume can be restored into a new cluster and in place. It needs
 // no S3 server.
 func TestRestoreFromVolume(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.MainPath, tier.BackUp)
+	tier.Declare(t, 41*tier.Seconds, tier.MainPath, tier.BackUp)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())

@@ -90,7 +90,7 @@ func (c *cluster) pvcAnnotations() map[string]map[string]string {
 // TestRestoreInPlace verifies that a three-member cluster is restored onto new volumes with the same name, Service and
 // certificates. The old volumes are kept for the requested time. A restore of a damaged backup does not stop the cluster.
 func TestRestoreInPlace(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.RestoreInPlace, tier.S3Server)
+	tier.Declare(t, 67*tier.Seconds, tier.RestoreInPlace, tier.S3Server)
 	t.Parallel()
 	ns := newNamespace(t)
 	st := ns.startStore("store")

@@ -19,7 +19,7 @@ import (
 // crashes between its steps or when the Job's pod and a member's pod are killed. Deleting the EtcdRestore just before
 // the new volumes are authorized rolls it back. TestCrashSweep covers a crash at each write.
 func TestRestoreInterrupted(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.FaultyOperator)
+	tier.Declare(t, 322*tier.Seconds, tier.FaultyOperator)
 	t.Parallel()
 	for _, point := range []string{"after:BeginRestore", "after:SupersedeVolumes", "after:SwitchEpoch", "after:RecreateStatefulSet", "before:CompleteRestore"} {
 		t.Run(point, func(t *testing.T) {

@@ -48,7 +48,7 @@ func TestRestoreOntoOldVolumes(t *testing.T) {
 // CA bundle was replaced too, the restore waits and stops no member. A request to delete its backup is deferred until
 // the restore completes.
 func TestRestoreWithForeignCertificates(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 91*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())

@@ -26,7 +26,7 @@ import (
 // TestRestoreToTime verifies that a running kube-apiserver has a deleted namespace and its objects back, although no backup has
 // them, and that a bad target stops nothing.
 func TestRestoreToTime(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 48*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	s := &site{cluster: newNamespace(t).createReadyCluster("demo", 1)}
 	s.create(newBackupPVC(), newPVCStore(), s.newAPIServerSecret(), s.newAPIServerPod())

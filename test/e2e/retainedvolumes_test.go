@@ -22,7 +22,7 @@ import (
 // TestMomentOverRetainedVolumes deletes an EtcdCluster after a mistake, and applies it again with an earlier moment. The cluster must
 // ask, and both answers must work. A moment that is left over from the restore must not ask, and neither must the newest state.
 func TestMomentOverRetainedVolumes(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.RestoreToTime, tier.S3Server)
+	tier.Declare(t, 138*tier.Seconds, tier.RestoreToTime, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	manifest := func(selector string) string {

@@ -21,7 +21,7 @@ import (
 // TestRevert verifies that an EtcdUser finds the deletion of its prefix far back in the history, and undoes it with the printed command:
 // first from etcd's history, and then, after a compaction, from the archive.
 func TestRevert(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 64*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	c := newNamespace(t).createCluster("demo", 3, withAuth(v1alpha1.AuthEnabled))
 	c.create(c.newEtcdUser("orders", v1alpha1.CredentialsPassword, "/orders/"))

@@ -21,7 +21,7 @@ import (
 // TestRevertedVolume reverts a follower's volume while the third member lags and the leader is away. It verifies that
 // the two serve no client, and that the advised recovery keeps the writes that only the leader has.
 func TestRevertedVolume(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 102*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	c.moveLeader("demo-0")

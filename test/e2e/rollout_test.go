@@ -24,7 +24,7 @@ import (
 // TestConfigChange verifies that an etcd setting is rolled out to one member at a time, the leader last, without a
 // failed write. Events describe the change.
 func TestConfigChange(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.MainPath, tier.Roll)
+	tier.Declare(t, 43*tier.Seconds, tier.MainPath, tier.Roll)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	c.moveLeader(c.memberName(2)) // this member would restart first by ordinal
@@ -50,7 +50,7 @@ func TestConfigChange(t *testing.T) {
 // TestOnlyMemberRestarts verifies that a rollout restarts a single member, which cannot transfer leadership, and that
 // it keeps its ID and data.
 func TestOnlyMemberRestarts(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 15*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 1)
 	keys := c.writeKeys("before", 20)
@@ -64,7 +64,7 @@ func TestOnlyMemberRestarts(t *testing.T) {
 // TestBadConfigRefused verifies that a setting that etcd rejects restarts no member and is reported with etcd's error.
 // A corrected value is rolled out to all members.
 func TestBadConfigRefused(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 41*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	before := c.identities()

@@ -24,7 +24,7 @@ var caSecretNames = []string{"demo-peer-ca", "demo-client-ca", "demo-control-ca"
 // TestCARotation verifies that all CAs are rotated under load, with clients that reload their certificates when the
 // condition asks for it. Members restart twice. Afterwards they reject certificates that the old CAs signed.
 func TestCARotation(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 73*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator(withFlag("--secret-interval=1s"))
@@ -84,7 +84,7 @@ func TestCARotation(t *testing.T) {
 // TestApproveCARotation verifies that `kubectl quorate approve` alone completes a supervised CA rotation. The member
 // restarts once for each approval and never without one. A single member keeps the test short.
 func TestApproveCARotation(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 25*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("demo", 1, withSupervisedUpdates, withCAGrace("1s"))

@@ -19,7 +19,7 @@ import (
 //
 // It is not parallel, so that other tests do not affect its latency. With -short it is parallel and does not check latency.
 func TestScale(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.MainPath, tier.Scale)
+	tier.Declare(t, 73*tier.Seconds, tier.MainPath, tier.Scale)
 	profile := loadProfile{10 * time.Millisecond, 300 * time.Millisecond, 3 * time.Second}
 	if testing.Short() {
 		t.Parallel()
@@ -60,7 +60,7 @@ func TestScale(t *testing.T) {
 // TestScaleToNine verifies scaling to the maximum size and back. At each size, all members have the same data,
 // including the earlier writes. It is not parallel, because nine members need two full CPUs.
 func TestScaleToNine(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 31*tier.Seconds)
 	c := newNamespace(t).createReadyCluster("demo", 5, withSoftSpread)
 	id := c.waitForReady().Status.ClusterID
 	keys := c.writeKeys("before", 20)

@@ -17,7 +17,7 @@ import (
 // TestScaledByHand verifies that stopped members restart on their volumes when the StatefulSet is scaled down
 // directly, as cost-saving tools do at night. It covers cases with and without a remaining quorum.
 func TestScaledByHand(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 36*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	keys, before, w := c.writeKeys("before", 20), c.identities(), c.startWriter("")
@@ -47,7 +47,7 @@ func TestScaledByHand(t *testing.T) {
 // TestUnlabelled verifies that the operator restores a label that was removed from a member's pod, without a restart.
 // Without the label, the StatefulSet orphans the pod and cannot create another with the same name.
 func TestUnlabelled(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 5*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 1)
 	keys, name := c.writeKeys("before", 20), c.memberName(0)

@@ -17,7 +17,7 @@ import (
 // TestScaleWhileDown verifies that no member is added while one is down, and that the condition names that member. If
 // a scale-in would remove it anyway, it is removed first, so that the remaining members keep quorum.
 func TestScaleWhileDown(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 15*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	keys, before := c.writeKeys("before", 20), c.identities()

@@ -103,7 +103,7 @@ func (ns *namespace) deleteExpired(schedule string, backups ...string) {
 // that the cluster reports BackupHealthy. A suspended schedule creates no backup, a schedule that can never fire
 // reports that, and backups outlive their schedule.
 func TestSchedule(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 46*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	ns := newNamespace(t)
 	st := ns.startStore("store")
@@ -145,7 +145,7 @@ func TestSchedule(t *testing.T) {
 // TestRetention verifies that retention deletes old backups with their data, but never the last verified one. An
 // EtcdBackup that copies the schedule's label under a different name does not belong to the schedule and is kept.
 func TestRetention(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 23*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	ns := newNamespace(t)
 	st := ns.startStore("store")

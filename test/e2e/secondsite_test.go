@@ -46,7 +46,7 @@ const (
 //
 // The test is not parallel, because it points testEnv at one Kubernetes or the other.
 func TestSecondSite(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Loopback, tier.S3Server)
+	tier.Declare(t, 120*tier.Seconds, tier.Loopback, tier.S3Server)
 	s := newTwoSites(t)
 
 	s.switchOver()

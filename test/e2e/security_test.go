@@ -25,7 +25,7 @@ import (
 // TestPlaintextRefused verifies that the client port and the control port reject clients without a certificate from
 // the cluster's CA.
 func TestPlaintextRefused(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Promise)
+	tier.Declare(t, 16*tier.Seconds, tier.Promise)
 	t.Parallel()
 	c := sharedCluster(t)
 	address := c.portForward(c.memberName(0), clientPort)

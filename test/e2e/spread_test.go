@@ -16,7 +16,7 @@ import (
 // that node, its failure would lose quorum. A single-member cluster that is scaled out meanwhile waits too, and keeps
 // serving.
 func TestSpread(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 23*tier.Seconds)
 	nodes := &corev1.NodeList{}
 	must(t, testEnv.List(callContext(t), nodes, workerNodes))
 	ns := newNamespace(t)
@@ -44,7 +44,7 @@ func TestSpread(t *testing.T) {
 // TestSpreadSelectsNothing verifies that a constraint from another chart, whose selector matches no member, does not let the
 // scheduler put all members on the node that it prefers.
 func TestSpreadSelectsNothing(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 4*tier.Seconds)
 	preferred := corev1.NodeSelectorRequirement{Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: listWorkerNames(t)[:1]}
 	c := newNamespace(t).createCluster("demo", 3, func(o *v1alpha1.EtcdCluster) {
 		o.Spec.PodTemplate.Affinity = &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{

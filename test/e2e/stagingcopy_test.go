@@ -21,7 +21,7 @@ import (
 
 // TestStagingCopy verifies that the data of a copy does not come back in place of production's.
 func TestStagingCopy(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 172*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	t.Run("declared", testDeclaredCopy)
 	t.Run("twin", testIdenticalTwin)

@@ -25,7 +25,7 @@ import (
 // after the lost member's pod is deleted. When the lost member's old data reappears, it forms no quorum and the member
 // is replaced.
 func TestRecoverFromSurvivor(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.RecoverFromSurvivor)
+	tier.Declare(t, 149*tier.Seconds, tier.RecoverFromSurvivor)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	clusterID, before := c.object().Status.ClusterID, c.identities()
@@ -77,7 +77,7 @@ func TestRecoverFromSurvivor(t *testing.T) {
 // TestQuorumLossSurvivor verifies that spec.quorumLoss.policy: Survivor recovers the cluster automatically, but only with
 // evidence that the other members' data is lost.
 func TestQuorumLossSurvivor(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 214*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, func(c *v1alpha1.EtcdCluster) {
 		c.Spec.QuorumLoss.Policy, c.Spec.QuorumLoss.After = v1alpha1.QuorumLossSurvivor, &v1alpha1.Duration{Duration: 10 * time.Second}

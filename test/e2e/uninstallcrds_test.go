@@ -21,7 +21,7 @@ import (
 //
 // It is not parallel, because deleting the CRDs deletes the clusters of all tests.
 func TestUninstallWithBackups(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 53*tier.Seconds)
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())
 	c := ns.createReadyCluster("demo", 1)

@@ -50,7 +50,7 @@ func TestRestartTakesNewestPatch(t *testing.T) {
 
 // TestUpgradePatch verifies an upgrade to the next patch release and back, without a failed write.
 func TestUpgradePatch(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.UpgradeEtcd, tier.OlderPatch)
+	tier.Declare(t, 42*tier.Seconds, tier.UpgradeEtcd, tier.OlderPatch)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, withVersion(previousPatchVersion))
 	l := c.startLoad(lightLoad)
@@ -69,7 +69,7 @@ func TestUpgradePatch(t *testing.T) {
 // TestOlderMinorVersions verifies that clusters of the older etcd minor versions can bootstrap, scale out, roll out a
 // setting, replace a member and scale in.
 func TestOlderMinorVersions(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.OlderLines)
+	tier.Declare(t, 98*tier.Seconds, tier.OlderLines)
 	t.Parallel()
 	for _, release := range []string{version35, version36} {
 		t.Run(release, func(t *testing.T) {

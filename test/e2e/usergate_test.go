@@ -26,7 +26,7 @@ import (
 // TestUserGate verifies that a fork whose users cannot be reconciled refuses clients at the pod, also after a restart, and
 // that the advice in its status leads back to a ready cluster.
 func TestUserGate(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 156*tier.Seconds)
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		replicas int32

@@ -23,7 +23,7 @@ import (
 // TestUsers verifies on each etcd minor version that an EtcdUser has exactly its permissions, with a certificate or a
 // password, and that manual changes in etcd are reverted.
 func TestUsers(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.OlderLines)
+	tier.Declare(t, 87*tier.Seconds, tier.OlderLines)
 	t.Parallel()
 	for _, version := range []string{version35, version36, etcdVersion} {
 		t.Run(version, func(t *testing.T) {
@@ -217,7 +217,7 @@ func (c *cluster) waitForManagedUsers(users ...*issuedUser) {
 // of one without authentication. A deleted user that keeps trying never gets a write through the client Service,
 // and cannot add a user through the pod. The status names an unmanaged root user that a backup brings back.
 func TestUsersAfterRestore(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.ManageUsers)
+	tier.Declare(t, 46*tier.Seconds, tier.ManageUsers)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 1)
 	c.create(newBackupPVC(), newPVCStore())
