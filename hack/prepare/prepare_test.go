@@ -75,8 +75,8 @@ func (c checkout) listCommands() (commands []string) {
 	return commands
 }
 
-// TestPrepare takes a copy of the repository through a release candidate, its release, and a later release under another owner.
-func TestPrepare(t *testing.T) {
+// TestPrepareRelease takes a copy of the repository through a release candidate, its release, and a later release under another owner.
+func TestPrepareRelease(t *testing.T) {
 	tier.Declare(t, 36*tier.Seconds)
 	t.Parallel()
 	c := newCheckout(t)
