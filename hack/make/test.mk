@@ -20,9 +20,10 @@ short_gotest = $(throughput) $(GOTEST) -short -timeout 20m -p $$(($$(nproc) + 2)
 test-short: $(gotestsum) ## Run the unit tests with -short, except the slow ones
 	@$(short_gotest) $(call tests,short)
 
+# One package runs at a time. Some of these tests keep every processor busy, and others give their clients real deadlines.
 .PHONY: test-slow
 test-slow: $(gotestsum) ## Run the unit tests that test-short omits, with -short, and then the demo
-	@$(short_gotest) $(call tests,slow)
+	@$(short_gotest) -p 1 $(call tests,slow)
 	@cd hack/cluster && GOWORK=off $(GOTEST) -short $(call tests,cluster-unit)
 	@$(MAKE) test-demo
 
