@@ -105,22 +105,48 @@ bad: ; @false
 download: ; @test -f downloaded || { touch downloaded; $(download_error); false; }
 both: ; @test -f tested || { touch tested; $(download_error); echo '=== FAIL: p TestPromise'; false; }
 `
+	output, err := runStages(t, makefile, "bad good | download", "both")
+	if err == nil {
+		t.Error("a tier with failed stages passed")
+	}
+	assertMatches(t, output, `good +\d+ s  passed`, `download +\d+ s  passed`, `both\.log:=== FAIL: p TestPromise\n`, `failed stages: make bad both\n`)
+}
+
+// TestStagesInIdleTime verifies that the stages after the & run beside the others at the lowest priority, and that the tier waits for them.
+func TestStagesInIdleTime(t *testing.T) {
+	const makefile = `
+wait_for = timeout 60 sh -c 'until test -f $(1); do sleep 0.01; done'
+idle: ; @touch started; $(call wait_for,ended); echo "niceness $$(nice)"
+bad: ; @false
+first: ; @$(call wait_for,started)
+last: ; @touch ended
+`
+	output, err := runStages(t, makefile, "& idle bad", "first", "last")
+	if err == nil {
+		t.Error("a tier with a failed stage passed")
+	}
+	assertMatches(t, output, `\[idle\] niceness 19\n`, `idle +\d+ s  passed`, `first +\d+ s  passed`, `failed stages: make bad\n`)
+}
+
+// runStages runs a tier in a new directory that has only the Makefile.
+func runStages(t *testing.T, makefile string, stages ...string) (output []byte, _ error) {
+	t.Helper()
 	script, err := filepath.Abs("stages.sh")
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.CommandContext(t.Context(), script, "tier", "bad good | download", "both")
+
+	cmd := exec.CommandContext(t.Context(), script, append([]string{"tier"}, stages...)...)
 	cmd.Dir = t.TempDir()
 	if err := os.WriteFile(filepath.Join(cmd.Dir, "Makefile"), []byte(makefile), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	output, err := cmd.CombinedOutput()
-	if err == nil {
-		t.Error("a tier with failed stages passed")
-	}
-	for _, want := range []string{
-		`good +\d+ s  passed`, `download +\d+ s  passed`, `both\.log:=== FAIL: p TestPromise\n`, `failed stages: make bad both\n`,
-	} {
+	return cmd.CombinedOutput()
+}
+
+func assertMatches(t *testing.T, output []byte, patterns ...string) {
+	t.Helper()
+	for _, want := range patterns {
 		if !regexp.MustCompile(want).Match(output) {
 			t.Errorf("no match for %q in:\n%s", want, output)
 		}

@@ -1,7 +1,10 @@
 #!/usr/bin/env bash
 # Makes each stage of a tier, continues after a failure, and lists the results and the failed tests. Logs go to dist/logs/TIER.
 #
-#   stages.sh TIER STAGE...     an argument "a b | c d" runs a and then b, at the same time as c and then d
+#   stages.sh TIER ["& STAGE..."] STAGE...
+#
+# An argument "a b | c d" runs a and then b, at the same time as c and then d. The stages after the & run beside all others, at the
+# lowest priority.
 #
 # With REMEMBER_IN=DIRECTORY, a stage runs only if it has not yet passed for the present content of all files that git does not ignore.
 set -euo pipefail
@@ -9,6 +12,8 @@ set -euo pipefail
 export logs=dist/logs/$1
 tier=$1
 shift
+in_idle_time=
+if [[ $1 == '&'* ]]; then in_idle_time=${1#'&'} && shift; fi
 [[ -n ${REMEMBER_IN:-} ]] || rm -rf "$logs"
 mkdir -p "$logs" && : >"$logs/results"
 
@@ -74,10 +79,14 @@ run_stages() {
 }
 export -f mark_of show_progress run_stages
 
-# Unlike background jobs, the children of xargs exit on Ctrl-C.
-for group; do
-  tr '|' '\0' <<<"$group" | xargs -0 -n 1 -P 2 bash -o pipefail -c 'run_stages $0'
-done
+run_groups() {
+  for group; do
+    tr '|' '\0' <<<"$group" | xargs -0 -n 1 -P 2 bash -o pipefail -c 'run_stages $0'
+  done
+}
+
+# Unlike background jobs, the parts of a pipeline and the children of xargs exit on Ctrl-C.
+{ nice -n 19 bash -o pipefail -c 'run_stages $0' "$in_idle_time" >&3 | run_groups "$@"; } 3>&1
 
 echo
 cat "$logs/results"
