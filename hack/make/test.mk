@@ -71,20 +71,24 @@ test-fleet-short: $(gotestsum) kubernetes-programs
 # Only the race detector needs cgo. With -exec, the binaries that tests build reuse the packages that were compiled without it.
 # etcd's package embed is not instrumented: its AddFlags resets two global timeouts, which the other members of a test process read.
 # A pod runs only one member. Go's size-specialized allocations in such a package bypass the detector, which then reports reused memory as a race.
+# The detector makes every test compute rather than wait. If more run at once than there are processors, they miss etcd's deadlines.
 race_gotest = $(envtest_assets) CGO_ENABLED=1 GOEXPERIMENT=nosizespecializedmalloc \
-	$(GOTEST) -race -exec "env -u GOEXPERIMENT CGO_ENABLED=0" -gcflags=go.etcd.io/etcd/server/v3/embed=-race=false -short -timeout 30m
+	$(GOTEST) -race -exec "env -u GOEXPERIMENT CGO_ENABLED=0" -gcflags=go.etcd.io/etcd/server/v3/embed=-race=false -short -parallel $$(nproc) -timeout 1h
 
 .PHONY: test-race
 test-race: $(gotestsum) kubernetes-programs ## Run the short tests of member and controllers with the race detector; needs a C compiler
 	@$(race_gotest) $(call tests,race)
 
+# In a tier, the simulator gets only idle processor time, so it may take as long as all other stages.
+simulator_gotest = $(fewer_collections) $(GOTEST) -timeout 5h
+
 .PHONY: test-simulator
 test-simulator: $(gotestsum) ## Explore the histories of small simulated clusters, and run the mutation tests
-	@$(fewer_collections) $(GOTEST) -timeout 30m $(call tests,simulator)
+	@$(simulator_gotest) $(call tests,simulator)
 
 .PHONY: test-simulator-short
 test-simulator-short: $(gotestsum)
-	@$(fewer_collections) $(GOTEST) -timeout 30m $(call tests,simulator-short)
+	@$(simulator_gotest) $(call tests,simulator-short)
 
 .PHONY: test-manifests
 test-manifests: $(gotestsum) bin/helm prometheus ## Test the chart with Helm, and the alerts with Prometheus

@@ -1,6 +1,8 @@
 package member
 
 import (
+	"context"
+	"errors"
 	"net/http"
 	"testing"
 	"time"
@@ -102,7 +104,15 @@ func TestOnlyAnAppliedRemovalIsBelieved(t *testing.T) {
 		t.Helper()
 		a := authorization
 		change(&a)
-		if removed, err := server.PeerReportsRemoved(client, voter.config.PeerURL, a); err != nil || removed != want {
+
+		// A question has one second, also for its TLS handshake. The agent repeats it too.
+		var removed bool
+		var err error
+		waitFor(t, "an answer about "+name, func() bool {
+			removed, err = server.PeerReportsRemoved(client, voter.config.PeerURL, a)
+			return !errors.Is(err, context.DeadlineExceeded)
+		})
+		if err != nil || removed != want {
 			t.Errorf("%s: got %t, %v", name, removed, err)
 		}
 	}

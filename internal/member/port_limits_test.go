@@ -2,15 +2,31 @@ package member
 
 import (
 	"context"
-	"errors"
 	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"testing"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 )
+
+// openSilentConnection connects from a stranger's address, and sends nothing. It reports how long the connection stays open, up to a minute.
+func openSilentConnection(t *testing.T, address string, lifetimes chan<- time.Duration) error {
+	dialer, startTime := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 9)}}, time.Now()
+	conn, err := dialer.Dial("tcp", address)
+	if err != nil {
+		return err
+	}
+	t.Cleanup(func() { _ = conn.Close() })
+
+	go func() {
+		_, _ = io.Copy(io.Discard, conn)
+		lifetimes <- time.Since(startTime)
+	}()
+	return conn.SetDeadline(startTime.Add(time.Minute))
+}
 
 // TestUnauthenticatedConnectionsAreLimited verifies that a member limits the connections without a certificate, which
 // any pod can open, and still serves legitimate clients.
@@ -18,28 +34,21 @@ func TestUnauthenticatedConnectionsAreLimited(t *testing.T) {
 	t.Parallel()
 	p := newSingleMember(t)
 	l := p.member.Config.Listen
-	untrustedDialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 9)}}
-	// A connection that closes before the port's timeout was evicted for a newer one.
+	// A connection that closes before the port's timeout was evicted for a newer one. They all open at once, so that the
+	// limit is reached before the first one times out.
 	for port, timeout := range map[int]time.Duration{l.Probe: headerTimeout, l.Control: headerTimeout, l.Client: time.Minute} {
 		lifetimes := make(chan time.Duration, 300)
+		var dialers errgroup.Group
 		for range cap(lifetimes) {
-			startTime := time.Now()
-			conn, err := untrustedDialer.Dial("tcp", l.Address(port))
-			must(t, err)
-			defer func() { _ = conn.Close() }()
-			must(t, conn.SetDeadline(startTime.Add(time.Minute)))
-			go func() {
-				if _, err := io.ReadAll(conn); errors.Is(err, os.ErrDeadlineExceeded) {
-					lifetimes <- time.Minute
-					return
-				}
-				lifetimes <- time.Since(startTime)
-			}()
+			dialers.Go(func() error { return openSilentConnection(t, l.Address(port), lifetimes) })
 		}
+		must(t, dialers.Wait())
+
 		if lifetime := <-lifetimes; lifetime >= timeout {
 			t.Errorf("port %d kept all of %d connections for %s", port, cap(lifetimes), lifetime)
 		}
 	}
+
 	if !p.isReady() || !p.report().Etcd.Ready {
 		t.Error("the kubelet or the operator is not served")
 	}

@@ -18,7 +18,7 @@ import (
 // without an event, and that the permitted watches of its stream miss nothing.
 func TestRevokedWatches(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t)
+	p := newSingleMember(t, withSettings("bcrypt-cost=4"))
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
 	root, app := p.etcd(), etcdClientWithTLS(t, p.cas.client.clientTLS("app"), p)

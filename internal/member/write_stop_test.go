@@ -1,6 +1,7 @@
 package member
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"sync"
@@ -59,6 +60,10 @@ func TestWriteStop(t *testing.T) {
 	client := pods[0].etcd()
 	lease, err := client.Grant(ctx, ttl)
 	must(t, err)
+	renewing, stopRenewing := context.WithCancel(ctx)
+	defer stopRenewing()
+	_, err = client.KeepAlive(renewing, lease.ID)
+	must(t, err)
 	_, err = client.Put(ctx, "leased", "", clientv3.WithLease(lease.ID))
 	must(t, err)
 
@@ -67,6 +72,8 @@ func TestWriteStop(t *testing.T) {
 		p.stopWrites(memberapi.MaxWriteStop)
 		last = max(last, p.awaitLastRevision())
 	}
+	stopRenewing()
+	lastRenewal := pods[0].report().Etcd.WriteStop.ElapsedMillis
 	writers.Wait()
 	if highest := slices.Max(acknowledged); last < highest {
 		t.Errorf("the members report revision %d, and a write has %d", last, highest)
@@ -79,7 +86,7 @@ func TestWriteStop(t *testing.T) {
 		t.Errorf("a revocation: %v", err)
 	}
 
-	waitFor(t, "the TTL of the lease", func() bool { return pods[0].report().Etcd.WriteStop.ElapsedMillis > (ttl+2)*1000 })
+	waitFor(t, "the TTL of the lease", func() bool { return pods[0].report().Etcd.WriteStop.ElapsedMillis > lastRenewal+(ttl+2)*1000 })
 	read, err := client.Get(ctx, "leased")
 	must(t, err)
 	if read.Count != 1 || read.Header.Revision != last {
