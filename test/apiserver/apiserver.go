@@ -91,6 +91,7 @@ func newClient(config *rest.Config) (client.WithWatch, error) {
 
 	config = rest.CopyConfig(config)
 	config.QPS = -1
+	config.NextProtos = []string{"http/1.1"} // Small requests cost less processor time than with HTTP/2.
 	return client.NewWithWatch(config, client.Options{Scheme: scheme})
 }
 
