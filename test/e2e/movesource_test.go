@@ -194,7 +194,7 @@ func (a *applicationPod) verify(allowedWatchErrors ...string) (hasKeptLock bool)
 		Acked, LostWrites, LostEvents int
 		WatchErrors                   []string
 		LockLost, TwoOwners           bool
-		WriteGap, ReadGap             time.Duration
+		WriteGap, ReadGap, RenewalGap time.Duration
 		Errors                        map[string]int
 	}
 	must(a.t, json.Unmarshal([]byte(text), &report))

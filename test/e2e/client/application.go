@@ -41,9 +41,9 @@ type applicationReport struct {
 	WatchErrors []string
 	// LockLost means that the owner has given the lock up. TwoOwners means that a rival has acquired it before that.
 	LockLost, TwoOwners bool
-	// WriteGap and ReadGap are the longest times between two successes.
-	WriteGap, ReadGap time.Duration
-	Errors            map[string]int
+	// WriteGap, ReadGap and RenewalGap are the longest times between two successes. The lock's lease is renewed after a third of its TTL.
+	WriteGap, ReadGap, RenewalGap time.Duration
+	Errors                        map[string]int
 }
 
 // runApplication runs an application, and serves GET /acked, the number of acknowledged writes, and POST /stop.
@@ -67,7 +67,7 @@ func (r *runner) runApplication(ctx context.Context, listenAddress string) error
 		return err
 	}
 	go a.watch(ctx, revision+1)
-	go a.logLostLock(ctx)
+	go a.followRenewals(ctx)
 	running, stop := context.WithCancel(ctx)
 	defer stop()
 	var loops sync.WaitGroup
@@ -183,9 +183,23 @@ func (a *application) tryLock(ctx context.Context) bool {
 	return err == nil && concurrency.NewMutex(session, lockPrefix).TryLock(ctx) == nil
 }
 
-// logLostLock prints when the owner gives its lock up. The remaining TTL tells whether etcd has ended the lease, or only the client.
+// followRenewals records the gaps between the renewals of the lock's lease. clientv3 shares those with the session, and sends no more.
+func (a *application) followRenewals(ctx context.Context) {
+	renewals, err := a.client.KeepAlive(ctx, a.lock.Lease())
+	if err != nil {
+		a.update(func() { a.report.Errors["renewal: "+summarizeError(err)]++ })
+		return
+	}
+
+	for lastSuccess, isRenewed := time.Now(), true; isRenewed; lastSuccess = time.Now() {
+		_, isRenewed = <-renewals
+		a.update(func() { a.report.RenewalGap = max(a.report.RenewalGap, time.Since(lastSuccess)) })
+	}
+	a.logLostLock(ctx)
+}
+
+// logLostLock prints the lease's remaining TTL, which tells whether etcd has ended the lease, or only the client.
 func (a *application) logLostLock(ctx context.Context) {
-	<-a.lock.Done()
 	lostAt := time.Now().Format(time.StampMilli)
 	lease, err := a.client.TimeToLive(ctx, a.lock.Lease())
 	if err != nil {
