@@ -48,7 +48,8 @@ func fakeDigest(digit string) string { return "sha256:" + strings.Repeat(digit, 
 // TestBundle verifies that the bundle passes OLM's validation, and installs the same objects as `kubectl apply`, with
 // images pinned by digest.
 func TestBundle(t *testing.T) {
-	s, out := newTestSources(t, renderInstallYAML(t)), t.TempDir()
+	installYAML := renderInstallYAML(t)
+	s, out := newTestSources(t, installYAML), t.TempDir()
 	if err := run(s, out); err != nil {
 		t.Fatal(err)
 	}
@@ -69,9 +70,10 @@ func TestBundle(t *testing.T) {
 	strategy := got.CSV.Spec.InstallStrategy.StrategySpec
 	missing := len(objects) - len(got.Objects) + 1 // the ClusterServiceVersion exists only in the bundle
 	bindings := len(strategy.ClusterPermissions) + len(strategy.Permissions)
-	// The bundle omits the Namespace, ServiceAccount and Deployment, each binding with its role, and four admission
-	// policies with their bindings.
-	if want := 3 + 2*bindings + 8; missing != want {
+	policies := strings.Count(installYAML, "\nkind: ValidatingAdmissionPolicy\n")
+	// The bundle omits the Namespace, ServiceAccount and Deployment, each binding with its role, and each admission
+	// policy with its binding.
+	if want := 3 + 2*bindings + 2*policies; missing != want {
 		t.Errorf("%d of %d objects are not in the bundle, want %d that OLM makes or cannot install", missing, len(objects), want)
 	}
 	deployment := &appsv1.Deployment{}
