@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -37,7 +38,19 @@ func newBoundedCluster(t *testing.T, n int, settings ...string) (pods []*pod, pr
 		pods, processes = append(pods, p), append(processes, p.spawnUntil(memberapi.StateWaiting))
 	}
 	formCluster(t, pods)
+	for _, p := range pods {
+		p.awaitSpareSegment()
+	}
 	return pods, processes
+}
+
+// awaitSpareSegment waits until the free space is stable. etcd allocates the next segment of its WAL in the background.
+func (p *pod) awaitSpareSegment() {
+	p.t.Helper()
+	waitFor(p.t, "the spare segment of the WAL", func() bool {
+		spare, err := os.Stat(filepath.Join(p.layout().WALDir(), "0.tmp"))
+		return err == nil && spare.Size() > 0 // tmpfs sets the size when it has allocated everything.
+	})
 }
 
 // tryOp fails if the member has exited, for which the client would wait forever.
