@@ -93,7 +93,9 @@ func withoutSurvivors(unhealthy []state.Member) []state.Member {
 // explainUnreachable is for pods that do not answer. It suggests a network problem only if there is no other explanation.
 func explainUnreachable(c *state.Cluster, unreachable []state.Member) (m message.Message) {
 	if len(list.Filter(unreachable, state.Member.SeemsToRestart)) == len(unreachable) {
-		return m.Note("The container may be restarting").Advise(advice.InspectPod.With("pod", unreachable[0].Name))
+		// The note about a recent crash has better advice, which must come first.
+		hasCrashAdvice := slices.ContainsFunc(unreachable, func(m state.Member) bool { return m.RecentCrash != nil && len(m.RecentCrash.Advice) > 0 })
+		return m.Note("The container may be restarting").Advise(advice.InspectPod.With("pod", unreachable[0].Name).If(!hasCrashAdvice))
 	}
 
 	// At first, the kubelet has not reported yet if a container has ended.
