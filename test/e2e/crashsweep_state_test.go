@@ -142,6 +142,9 @@ func stableFields(o client.Object) map[string]any {
 		deleteFields(content, "status", "sizeBytes", "storedSizeBytes", "displaySize",
 			"duration", "saveDuration", "readBackDuration", "hashKV", "confirmedBy", "conditions")
 		nestedMap(content, "status")["conditions"] = normalizeBackupConditions(o)
+		if o.Annotations[v1alpha1.AnnotationManifest] != "" { // It repeats the status, with its sizes, durations and members.
+			nestedMap(nestedMap(content, "metadata"), "annotations")[v1alpha1.AnnotationManifest] = "kept"
+		}
 	case *corev1.Service:
 		deleteFields(content, "spec", "clusterIP", "clusterIPs")
 	case *corev1.Secret:
