@@ -59,6 +59,21 @@ func (i *incident) fullDatabaseOnFixedVolumes() {
 	// With this quota, either the database or the volume is full first.
 	move := cure.Follow(i.t, advice.MoveToLargerVolumes).Reached(i.fillUntilFull(advice.MoveToLargerVolumes, reason.VolumeNearlyFull))
 	i.run(move.Command("STORAGE_CLASS", i.createStorageClass("other", false)))
+
+	// The cure for a full volume keeps the quota, of which the keys may then take most. That warning has its own cure.
+	var isNearlyFull bool
+	i.waitFor("is ready on the larger volumes", func(o *v1alpha1.EtcdCluster) error {
+		isNearlyFull = checkCondition(o, o.Generation, v1alpha1.ConditionReady, metav1.ConditionTrue, string(reason.DatabaseNearlyFull)) == nil
+		if isNearlyFull {
+			return nil
+		}
+		return checkCondition(o, o.Generation, v1alpha1.ConditionReady, metav1.ConditionTrue, string(reason.Steady))
+	})
+	if isNearlyFull {
+		raise = cure.Follow(i.t, advice.RaiseQuota).Reached(i.waitForFirstAdvice(advice.RaiseQuota))
+		i.run(raise.Command())
+		raise.Cured(i.waitForCure(keys))
+	}
 	move.Cured(i.waitForCure(keys))
 }
 
