@@ -51,8 +51,6 @@ func runWithAPIServer(m *testing.M) int {
 		"service-cluster-ip-range": "10.0.0.0/16",
 		// These operators list without a cache. The watch cache would delay such lists until etcd has reported its progress.
 		"watch-cache": "false",
-		// No test is limited by it, and it costs processor time for each request.
-		"enable-priority-and-fairness": "false",
 	}})
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
