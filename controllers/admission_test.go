@@ -184,7 +184,7 @@ func TestRolloutUnderAdmission(t *testing.T) {
 	f.updateCluster(func(c *v1alpha1.EtcdCluster) {
 		c.Spec.PodTemplate.Resources.Requests = corev1.ResourceList{"cpu": resource.MustParse("200m"), "memory": resource.MustParse("256Mi")}
 	})
-	if err := apiServer.SubResource("resize").Get(t.Context(), f.getPod(0), &corev1.Pod{}); apierrors.IsNotFound(err) {
+	if isKubernetesBefore(t, "1.33") {
 		t.Skip("this Kubernetes cannot resize pods")
 	}
 	pod := f.getPod(0)

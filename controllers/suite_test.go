@@ -17,6 +17,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/runtime"
+	utilversion "k8s.io/apimachinery/pkg/util/version"
+	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -60,6 +62,16 @@ func runWithAPIServer(m *testing.M) int {
 
 	apiServer = testEnv.Client
 	return m.Run()
+}
+
+// isKubernetesBefore reports whether the API server is older than a release such as "1.33".
+func isKubernetesBefore(t *testing.T, release string) bool {
+	t.Helper()
+	running, err := discovery.NewDiscoveryClientForConfigOrDie(testEnv.Config).ServerVersion()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return utilversion.MustParseGeneric(running.GitVersion).LessThan(utilversion.MustParseGeneric(release))
 }
 
 // testOperator is an operator that reads without a cache and counts its writes.

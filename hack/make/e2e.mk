@@ -35,6 +35,7 @@ e2e-serial e2e-parallel: $(gotestsum) e2e-prepare
 local-needs-%: ; @:
 local-needs-S3Server: e2e-stores
 local-needs-Helm: bin/helm
+$(patsubst %,local-needs-%,FaultyOperator OlderPatch OlderLines Applications Browser ArgoCD K9s): e2e-prepare ; @:
 
 e2e_base_tars := $(patsubst %,$(images_dir)/%.tar,operator member backup e2e-client)
 
@@ -182,10 +183,12 @@ soak-explore:
 	@go run ./internal/operator/plan/sim/explore -minutes 20 -only together
 	@go test ./internal/plugin/commands/importer/moveplan -count=1 -timeout 3h -run TestExploreMoves -soak
 
-# Fuzzes the explorer's decoder with malformed Kubernetes values, and each release line of etcd through the request filter.
+# Fuzzes the decoders of Kubernetes values, of raft entries and of cron expressions, and each release line of etcd through the request filter.
 .PHONY: soak-fuzz
 soak-fuzz:
 	@go test ./internal/explorer/kubevalue -run '^$$' -fuzz '^FuzzRead$$' -fuzztime 10m
+	@go test ./internal/lib/raftlog -run '^$$' -fuzz '^FuzzDecodeEntry$$' -fuzztime 2m
+	@go test ./internal/operator/backups/timetable -run '^$$' -fuzz '^FuzzParse$$' -fuzztime 2m
 	@go test ./internal/member/filter -run '^$$' -fuzz '^FuzzRequests$$' -fuzztime 10m -fuzzminimizetime 0
 	@export GOWORK=off; for line in $(lines); do \
 		go test $(lines_flags) ./internal/member/filter -run '^$$' -fuzz '^FuzzRequests$$' -fuzztime 10m -fuzzminimizetime 0; \

@@ -104,12 +104,14 @@ good: ; @true
 bad: ; @false
 download: ; @test -f downloaded || { touch downloaded; $(download_error); false; }
 both: ; @test -f tested || { touch tested; $(download_error); echo '=== FAIL: p TestPromise'; false; }
+crash: ; @test -f crashed || { touch crashed; $(download_error); echo 'panic: in TestMain'; false; }
 `
-	output, err := runStages(t, makefile, "bad good | download", "both")
+	output, err := runStages(t, makefile, "bad good | download", "both", "crash")
 	if err == nil {
 		t.Error("a tier with failed stages passed")
 	}
-	assertMatches(t, output, `good +\d+ s  passed`, `download +\d+ s  passed`, `both\.log:=== FAIL: p TestPromise\n`, `failed stages: make bad both\n`)
+	assertMatches(t, output, `good +\d+ s  passed`, `download +\d+ s  passed after a failed download`,
+		`both\.log:=== FAIL: p TestPromise\n`, `failed stages: make bad both crash\n`)
 }
 
 // TestStagesInIdleTime verifies that the stages after the & run beside the others at the lowest priority, and that the tier waits for them.
@@ -182,8 +184,9 @@ editing: ; @echo editing >>dist/runs; test ! -f dist/edits || echo edited >>sour
 		{"touch dist/repaired", "bad"},
 		{"true", ""},
 		{"echo new >source", "good bad editing"},
-		{"echo other >source && touch dist/edits", "good bad editing"},
-		{"echo other >source", "editing"},
+		{"echo other >source && touch dist/edits", "failed good bad editing"},
+		{"echo other >source && rm dist/edits", "editing"},
+		{"echo third >source && export RUN=TestCreate", "failed"},
 	} {
 		runs := shell(step.change + `; : >dist/runs; "$STAGES" tier good bad editing >/dev/null 2>&1 || echo failed; cat dist/runs`)
 		if runs != step.wantRuns {

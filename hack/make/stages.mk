@@ -52,6 +52,7 @@ soak: ## Run for hours: repeated end-to-end tests in random order, a fault at ev
 test-docker: ## Test the Dockerfile, the demo and the README's commands on kind and on minikube
 	@$(call run_stages,$(stages_$@))
 
+# On GitHub, each stage is a job that builds what it needs, so none runs test-programs.
 TIERS ?= test-all
 stages_of_tiers = $(filter-out | & test-programs,$(subst ",,$(foreach tier,$(TIERS),$(or $(stages_$(tier)),$(error $(tier) is no tier; want test, test-ci, test-all, soak or test-docker)))))
 stage_is = $(if $(filter $(1),$(stages_$(2))),true,false)

@@ -12,6 +12,11 @@ set -euo pipefail
 export logs=dist/logs/$1
 tier=$1
 shift
+if [[ -n ${RUN:-} ]]; then
+  echo "make $tier runs all its tests, so it takes no RUN. To choose tests, make one stage, as in: make test-embedded RUN=$RUN" >&2
+  exit 2
+fi
+
 in_idle_time=
 if [[ $1 == '&'* ]]; then in_idle_time=${1#'&'} && shift; fi
 [[ -n ${REMEMBER_IN:-} ]] || rm -rf "$logs"
@@ -60,19 +65,18 @@ run_stages() {
     fi
 
     # Go tries each download only once, and a first build has thousands. After a download error, a stage gets up to three
-    # attempts, unless a test has failed.
-    for _ in 1 2 3; do
+    # attempts, unless a test has failed or crashed.
+    for result in passed "passed after a failed download" "passed after two failed downloads"; do
       echo "== make $stage"
-      result=passed
       "${MAKE:-make}" "$stage" 2>&1 </dev/null | tee "$log" | show_progress "$stage" && break
       result="FAILED: see $log"
-      if ! grep -qE "$download_error" "$log" || grep -qE '^=== FAIL: [^ ]+ Test|--- FAIL' "$log"; then break; fi
+      if ! grep -qE "$download_error" "$log" || grep -qE '^=== FAIL: [^ ]+ Test|--- FAIL|^panic: |^FAIL\s+\S+\s+[0-9.]+s' "$log"; then break; fi
       result="FAILED: a download failed. Check the network and GOPROXY; see $log"
     done
     printf '  %-22s %5d s  %s\n' "$stage" $((SECONDS - started)) "$result" >>"$logs/results"
 
     # A stage proves nothing about files that have changed while it ran.
-    if [[ $result == passed && -n $mark && $mark == "$(mark_of "$stage")" ]]; then
+    if [[ $result == passed* && -n $mark && $mark == "$(mark_of "$stage")" ]]; then
       mkdir -p "$(dirname "$mark")" && echo $((SECONDS - started)) >"$mark"
     fi
   done
@@ -96,4 +100,10 @@ if grep -q FAILED "$logs/results"; then
   echo "make $tier failed after $SECONDS s. To repeat the failed stages: make$(awk '/FAILED/ { printf " %s", $1 }' "$logs/results")"
   exit 1
 fi
+for stage in $(awk '{ print $1 }' "$logs/results"); do
+  if [[ -n $remembered && ! -f $(mark_of "$stage") ]]; then
+    echo "make $tier failed: files have changed while it ran, so $stage has not passed for them. Run it again."
+    exit 1
+  fi
+done
 echo "make $tier passed in $SECONDS s"

@@ -24,7 +24,7 @@ test-short: $(gotestsum) ## Run the unit tests with -short, except the slow ones
 .PHONY: test-slow
 test-slow: $(gotestsum) ## Run the unit tests that test-short omits, with -short, and then the demo
 	@$(short_gotest) -p 1 $(call tests,slow)
-	@cd hack/cluster && GOWORK=off $(GOTEST) -short $(call tests,cluster-unit)
+	@cd hack/cluster && GOWORK=off $(GOTEST) -short $(call tests,cluster-short)
 	@$(MAKE) test-demo
 
 .PHONY: test-unit

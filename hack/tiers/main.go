@@ -102,7 +102,12 @@ func listStages(out io.Writer, tests []test, pattern string) error {
 		return err
 	}
 
-	for _, t := range filter(tests, func(t test) bool { return names.MatchString(t.name) }) {
+	matching := filter(tests, func(t test) bool { return names.MatchString(t.name) })
+	if len(matching) == 0 {
+		return fmt.Errorf("no test matches %q", pattern)
+	}
+
+	for _, t := range matching {
 		if _, err := fmt.Fprintf(out, "%s %s: %s\n", t.dir, t.name, strings.Join(stagesOf(t), " ")); err != nil {
 			return err
 		}

@@ -14,7 +14,7 @@ func runOnFiles(t *testing.T, files map[string]string, args ...string) string {
 	for name, functions := range files {
 		var header string
 		if strings.HasPrefix(name, endToEndDir) {
-			header = "//go:build e2e\n\n"
+			header = "// A comment may come first.\n\n//go:build e2e\n\n"
 		}
 		if err := os.MkdirAll(filepath.Join(root, filepath.Dir(name)), 0o700); err != nil {
 			t.Fatal(err)
@@ -37,6 +37,7 @@ func TestSelections(t *testing.T) {
 			func TestSlow(t *testing.T) { tier.Declare(t, 9*tier.Seconds) }
 			func TestSlowButCentral(t *testing.T) { tier.Declare(t, 9*tier.Seconds, tier.MainPath) }`,
 		"b/b_test.go":          `func TestOnlySlow(t *testing.T) { tier.Declare(t, 9*tier.Seconds) }`,
+		"c/c_darwin_test.go":   `func FuzzElsewhere(f *testing.F) {}`,
 		"a/testdata/x_test.go": `func TestIgnored(t *testing.T) {}`,
 		"test/e2e/e_test.go": `func TestMain(m *testing.M) {}
 			func TestChart(t *testing.T) { tier.Declare(t, 9*tier.Seconds, tier.Helm); t.Parallel() }
@@ -53,6 +54,8 @@ func TestSelections(t *testing.T) {
 		"needs e2e-embedded":              "Helm Move S3Server",
 		"needs -run TestChart/a|TestNode": "Helm Kubelets Promise",
 		"needs -run TestTypo":             `no test in test/e2e matches "TestTypo"`,
+		"list Elsewhere":                  "c FuzzElsewhere:",
+		"list Typo":                       `no test matches "Typo"`,
 		"list Node":                       "test/e2e TestNode: e2e-promises e2e-serial soak-e2e",
 	} {
 		if got := runOnFiles(t, files, strings.Fields(command)...); got != want {

@@ -4,13 +4,17 @@ import (
 	"errors"
 	"fmt"
 	"go/ast"
+	"go/build"
 	"go/build/constraint"
 	"go/parser"
 	"go/token"
 	"go/types"
+	"io"
 	"io/fs"
 	"os"
 	"path"
+	"regexp"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,6 +28,8 @@ type test struct {
 	dir, module, name string
 	// constraint is the //go:build line of its file, or nil.
 	constraint constraint.Expr
+	// isForOtherSystem is true if the name of its file excludes Linux.
+	isForOtherSystem bool
 	// seconds and traits are the arguments of tier.Declare. Both are zero without that call.
 	seconds int
 	traits  []tier.Trait
@@ -35,7 +41,8 @@ func (t test) has(trait tier.Trait) bool { return slices.Contains(t.traits, trai
 
 // isBuiltWith reports whether the test exists on Linux with these build tags.
 func (t test) isBuiltWith(tags []string) bool {
-	return t.constraint == nil || t.constraint.Eval(func(tag string) bool { return tag == "linux" || tag == "unix" || slices.Contains(tags, tag) })
+	isSet := func(tag string) bool { return tag == "linux" || tag == "unix" || slices.Contains(tags, tag) }
+	return !t.isForOtherSystem && (t.constraint == nil || t.constraint.Eval(isSet))
 }
 
 // findTests returns the tests of all modules of the repository, ordered by their files.
@@ -75,16 +82,18 @@ func parseTests(files fs.FS, name string) (tests []test, _ error) {
 		return nil, err
 	}
 
-	ofFile := test{dir: path.Dir(name), module: findModule(files, path.Dir(name))}
-	if firstLine, _, _ := strings.Cut(string(source), "\n"); constraint.IsGoBuild(firstLine) {
-		if ofFile.constraint, err = constraint.Parse(firstLine); err != nil {
-			return nil, fmt.Errorf("%s: %w", name, err)
+	ofFile := test{dir: path.Dir(name), module: findModule(files, path.Dir(name)), isForOtherSystem: !isNamedForLinux(path.Base(name))}
+	for line := range strings.Lines(string(source[:file.Package-1])) {
+		if constraint.IsGoBuild(line) {
+			if ofFile.constraint, err = constraint.Parse(line); err != nil {
+				return nil, fmt.Errorf("%s: %w", name, err)
+			}
 		}
 	}
 
 	for _, declaration := range file.Decls {
 		function, isFunction := declaration.(*ast.FuncDecl)
-		if !isFunction || function.Recv != nil || !strings.HasPrefix(function.Name.Name, "Test") || function.Name.Name == "TestMain" {
+		if !isFunction || function.Recv != nil || !testNamePattern.MatchString(function.Name.Name) || function.Name.Name == "TestMain" {
 			continue
 		}
 
@@ -96,6 +105,18 @@ func parseTests(files fs.FS, name string) (tests []test, _ error) {
 		tests = append(tests, t)
 	}
 	return tests, nil
+}
+
+// testNamePattern matches the functions that go test runs. Without -fuzz, a fuzz test runs its seeds.
+var testNamePattern = regexp.MustCompile(`^(Test|Fuzz|Example)`)
+
+// isNamedForLinux is false for a name such as x_darwin_test.go.
+func isNamedForLinux(file string) bool {
+	linux := build.Context{GOOS: "linux", GOARCH: runtime.GOARCH, OpenFile: func(string) (io.ReadCloser, error) {
+		return io.NopCloser(strings.NewReader("package p")), nil
+	}}
+	isMatch, _ := linux.MatchFile(".", file) // Only the content could cause an error.
+	return isMatch
 }
 
 func findModule(files fs.FS, dir string) string {

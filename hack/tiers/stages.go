@@ -18,6 +18,8 @@ var (
 	envtest  = []string{"envtest"}
 	apiDirs  = []string{"controllers", "test/api", "cmd/backup"}
 	fleetDir = []string{"test/fleet"}
+
+	clusterToolDirs = []string{"hack/cluster/cmd", "hack/cluster/internal"}
 )
 
 // selections has every go test command of the stages. hack/make/stages.mk arranges the stages in tiers.
@@ -30,7 +32,8 @@ var unitSelections = []selection{
 	{name: "faults", stage: "test-unit", tags: []string{"faults"}, dirs: []string{"internal/lib/fault"}},
 	{name: "scripts", stage: "test-unit", tags: []string{"gotestsum"}, dirs: []string{"hack/make"}},
 	{name: "checker", stage: "test-unit", module: "test/linearizability"},
-	{name: "cluster-unit", stage: "test-unit", module: "hack/cluster", dirs: []string{"hack/cluster/cmd", "hack/cluster/internal"}},
+	{name: "cluster-short", stage: "test-slow", module: "hack/cluster", dirs: clusterToolDirs},
+	{name: "cluster-unit", stage: "test-unit", module: "hack/cluster", dirs: clusterToolDirs},
 	{name: "simulator", stage: "test-simulator", dirs: []string{simulatorDir}},
 	{name: "simulator-short", stage: "test-simulator-short", dirs: []string{simulatorDir}, includes: not(isNamed("Mutants"))},
 	{name: "race", stage: "test-race", tags: envtest, dirs: []string{"internal/member", "cmd/member", "controllers"}, includes: not(has(tier.FullSpeed))},

@@ -26,15 +26,52 @@ func TestEveryTestHasATier(t *testing.T) {
 	stages := listTierStages(t, fullLength...)
 	for _, test := range mustFindTests(t) {
 		writesFixtures := needsTag(test) && test.isBuiltWith([]string{"record"})
-		if !isInAny(test, stages) && !writesFixtures {
+		if !runsAtFullLength(test, stages) && !writesFixtures {
 			t.Errorf("no tier runs %s of %s. Add a selection to hack/tiers/stages.go, or its stage to hack/make/stages.mk", test.name, test.dir)
 		}
 
 		if test.isEndToEnd() && test.seconds == 0 {
 			t.Errorf("%s of %s must begin with tier.Declare", test.name, test.dir)
 		}
-		if test.has(tier.Kubelets) && test.has(tier.Loopback) {
+	}
+}
+
+// runsAtFullLength does not count the stages that only repeat the tests of others: with the race detector and -short, or on kubelets.
+func runsAtFullLength(t test, stages []string) bool {
+	isRepetition := func(stage string) bool {
+		return strings.HasSuffix(stage, "-race") || stage == "soak-e2e" && !t.has(tier.Soak)
+	}
+	return isInAny(t, slices.DeleteFunc(slices.Clone(stages), isRepetition))
+}
+
+// TestDeclarationsHaveEffect verifies that no test declares a trait that its stages ignore.
+func TestDeclarationsHaveEffect(t *testing.T) {
+	stages := listTierStages(t, everyChange...)
+	for _, test := range mustFindTests(t) {
+		switch {
+		case isForEveryChange(test) && !isInAny(test, stages):
+			t.Errorf("%s of %s declares that it runs for every change, but only these stages have it: %s", test.name, test.dir, stagesOf(test))
+		case test.has(tier.Kubelets) && test.has(tier.Loopback):
 			t.Errorf("%s needs two kinds of Kubernetes", test.name)
+		case !test.isEndToEnd() && slices.ContainsFunc([]tier.Trait{tier.Soak, tier.Kubelets, tier.Loopback}, test.has):
+			t.Errorf("%s of %s has a trait that only an end-to-end test can have", test.name, test.dir)
+		}
+	}
+}
+
+// TestRecipesNameExistingTests verifies that no recipe passes because its pattern matches nothing, and that the soak has each fuzz test.
+func TestRecipesNameExistingTests(t *testing.T) {
+	tests, recipes := mustFindTests(t), readFile(t, "hack/make/e2e.mk")+readFile(t, "hack/make/test.mk")
+	for _, match := range regexp.MustCompile(`-(?:run|fuzz) '?(\^?(?:Test|Fuzz)[^' /]*)`).FindAllStringSubmatch(recipes, -1) {
+		pattern := regexp.MustCompile(strings.ReplaceAll(match[1], "$$", "$"))
+		if !slices.ContainsFunc(tests, func(test test) bool { return pattern.MatchString(test.name) }) {
+			t.Errorf("a recipe runs %s, which matches no test", pattern)
+		}
+	}
+
+	for _, test := range tests {
+		if strings.HasPrefix(test.name, "Fuzz") && !strings.Contains(findRecipe(t, "soak-fuzz"), test.name) {
+			t.Errorf("soak-fuzz lacks %s of %s", test.name, test.dir)
 		}
 	}
 }
@@ -43,7 +80,7 @@ func TestEveryTestHasATier(t *testing.T) {
 func TestPromisesCiteTestsOfATier(t *testing.T) {
 	tests, stages := mustFindTests(t), listTierStages(t, fullLength...)
 	for _, cited := range regexp.MustCompile(`\bTest[A-Z]\w+`).FindAllString(readFile(t, "docs/promises.md"), -1) {
-		if !slices.ContainsFunc(tests, func(test test) bool { return test.name == cited && isInAny(test, stages) }) {
+		if !slices.ContainsFunc(tests, func(test test) bool { return test.name == cited && runsAtFullLength(test, stages) }) {
 			t.Errorf("docs/promises.md cites %s, which no tier runs", cited)
 		}
 	}

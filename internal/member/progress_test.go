@@ -101,7 +101,7 @@ func TestSlowSnapshot(t *testing.T) {
 	awaitReady(behind)
 	requireProgress(t, longerThanStuck, behind)
 	if e := behind.report().Etcd; e.AppliedIndex == e.Index {
-		t.Skip("the leader began its snapshot before the last write, whose entry has raised the applied index")
+		t.Log("the leader began its snapshot before the last write, whose entry has raised the applied index")
 	}
 }
 

@@ -20,7 +20,19 @@ import (
 func TestPodsAskNoMetadataServer(t *testing.T) {
 	tier.Declare(t, 1*tier.Seconds, tier.MainPath)
 	t.Parallel()
-	c := sharedCluster(t)
+	sharedCluster(t).assertMetadataOverridden()
+}
+
+// TestContainersAskNoMetadataServer verifies the same for the local Kubernetes, which sets the variables in another way.
+func TestContainersAskNoMetadataServer(t *testing.T) {
+	tier.Declare(t, 10*tier.Seconds, tier.Promise, tier.Kubelets)
+	t.Parallel()
+	newNamespace(t).createReadyCluster("demo", 1).assertMetadataOverridden()
+}
+
+func (c *cluster) assertMetadataOverridden() {
+	t := c.t
+	t.Helper()
 	environment, err := os.ReadFile(fmt.Sprintf("/proc/%d/environ", c.findMemberProcess(c.memberName(0))))
 	must(t, err)
 
