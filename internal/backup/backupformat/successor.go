@@ -17,6 +17,8 @@ type Successor struct {
 	LastSeen time.Time `json:"lastSeen"`
 	// ForkRevision is the last revision of the other timeline that it has, or zero if that is unknown or it has other data.
 	ForkRevision int64 `json:"forkRevision,omitempty"`
+	// Writes counts the revisions that the store has of it, and of the successors from which it descends.
+	Writes int64 `json:"writes,omitempty"`
 }
 
 // Dir returns the directory of its backups, with a final slash.

@@ -24,4 +24,7 @@ type Testimony struct {
 	Revision int64 `json:"revision,omitempty"`
 	// Successor is the timeline that was last seen among those that have taken its place, or nil.
 	Successor *Successor `json:"successor,omitempty"`
+	// Unproven is a successor in the directory of another cluster, if the store demands no signature. Another tenant may have
+	// written it, so it must stop nothing. It is nil if there is none, or if Successor is set.
+	Unproven *Successor `json:"unproven,omitempty"`
 }

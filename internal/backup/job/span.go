@@ -117,13 +117,14 @@ func (s span) countWrites(known []span) int64 {
 	return writes
 }
 
-// successorsAmong returns the timelines that have taken the place of s, or that of one which has.
-func (s span) successorsAmong(known []span) []span {
+// successorsAmong returns the timelines that have taken the place of s, or that of one which has. It does not follow those that
+// are given up.
+func (s span) successorsAmong(known []span, isGivenUp func(span) bool) []span {
 	chain := []span{s}
 	for i := 0; i < len(chain); i++ {
 		for _, later := range known {
 			isNew := !s.Supersedes(later.ID) && !hasTimeline(chain, later.ID)
-			if isNew && later.succeeds(chain[i], known) {
+			if isNew && !isGivenUp(later) && later.succeeds(chain[i], known) {
 				chain = append(chain, later)
 			}
 		}

@@ -32,32 +32,36 @@ func (r Reader) findSuccessors(ctx context.Context, inv *Inventory, id etcd.Clus
 		return nil, err
 	}
 
-	own, ids := span{Record: timeline.Record{ID: id}, dir: inv.dir}, []etcd.ClusterID{id}
-	for _, s := range known {
-		if s.ID == id {
-			own = s
-		} else {
-			ids = append(ids, s.ID)
-		}
-	}
-
-	related, err := r.findRelatedDirs(ctx, inv.dir, ids)
+	related, err := r.readRelatedSpans(ctx, inv.dir, id, known)
 	if err != nil {
 		return nil, err
 	}
-	for _, dir := range related {
+	return listSuccessors(inv.dir, id, slices.Concat(known, related), exclude), nil
+}
+
+// readRelatedSpans returns the timelines of the other directories that have a successor of id, or of one of the spans of dir.
+func (r Reader) readRelatedSpans(ctx context.Context, dir string, id etcd.ClusterID, own []span) (related []span, _ error) {
+	ids := []etcd.ClusterID{id}
+	for _, s := range own {
+		ids = append(ids, s.ID)
+	}
+
+	dirs, err := r.findRelatedDirs(ctx, dir, ids)
+	if err != nil {
+		return nil, err
+	}
+	for _, other := range dirs {
 		var spans []span
-		other, err := r.ReadInventory(ctx, dir)
+		inv, err := r.ReadInventory(ctx, other)
 		if err == nil {
-			spans, err = r.readSpans(ctx, other)
+			spans, err = r.readSpans(ctx, inv)
 		}
 		if err := onlyOutage(ctx, err); err != nil {
 			return nil, err
 		}
-		known = append(known, spans...)
+		related = append(related, spans...)
 	}
-
-	return describeSuccessors(own, own.successorsAmong(known), exclude), nil
+	return related, nil
 }
 
 // withoutLater returns an inventory that lacks the objects of one timeline from after a time, unless that is zero.
@@ -136,13 +140,23 @@ func onlyOutage(ctx context.Context, err error) error {
 	return ctx.Err()
 }
 
-func describeSuccessors(own span, spans []span, exclude []string) (successors []backupformat.Successor) {
+// listSuccessors returns the successors of the timeline id in dir among the known ones, the last seen first.
+func listSuccessors(dir string, id etcd.ClusterID, known []span, exclude []string) (successors []backupformat.Successor) {
+	own := span{Record: timeline.Record{ID: id}, dir: dir}
+	if i := slices.IndexFunc(known, func(s span) bool { return s.ID == id && s.dir == dir }); i >= 0 {
+		own = known[i]
+	}
+
+	// Whoever excludes a move to another name gives up what was restored there later, too.
+	isGivenUpMove := func(s span) bool { return s.dir != dir && s.IsMove() && slices.Contains(exclude, s.ID.String()) }
+	spans := own.successorsAmong(known, isGivenUpMove)
+
 	for _, s := range spans {
 		if !slices.Contains(exclude, s.ID.String()) {
 			namespace, cluster, _ := strings.Cut(strings.TrimSuffix(s.dir, "/"), "/")
 			successors = append(successors, backupformat.Successor{
 				Timeline: s.ID, Namespace: namespace, Cluster: cluster, Began: s.began.UTC(), LastSeen: s.lastSeen.UTC(),
-				ForkRevision: s.forkRevisionOf(own.ID, spans),
+				ForkRevision: s.forkRevisionOf(own.ID, spans), Writes: s.acrossMoves(spans).countWrites(spans),
 			})
 		}
 	}

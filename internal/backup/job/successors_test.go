@@ -103,7 +103,7 @@ func TestSuccessorsOfReturnedSite(t *testing.T) {
 	a.archive(5, 1)
 
 	want := []backupformat.Successor{
-		{Timeline: 2, Namespace: "prod", Cluster: "demo", Began: atHour(2), LastSeen: atHour(3).Add(30 * time.Minute), ForkRevision: a.revision()},
+		{Timeline: 2, Namespace: "prod", Cluster: "demo", Began: atHour(2), LastSeen: atHour(3).Add(30 * time.Minute), ForkRevision: a.revision(), Writes: 4},
 	}
 	if got := a.successors(a.st, atHour(4)); !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)

@@ -30,18 +30,45 @@ func (r Reader) Witness(ctx context.Context, dir string, q backupformat.Witness)
 	}
 
 	var (
-		answer      backupformat.Testimony
+		revision    int64
 		revisionErr error
 		running     sync.WaitGroup
 	)
-	running.Go(func() { answer.Revision, revisionErr = r.findHighestRevision(ctx, inv, q) })
-	successors, err := r.findSuccessors(ctx, inv.withoutExcludedOfOthers(q), q.Timeline, q.Exclude, q.Before)
+	running.Go(func() { revision, revisionErr = r.findHighestRevision(ctx, inv, q) })
+	answer, err := r.witnessSuccessor(ctx, inv.withoutExcludedOfOthers(q), q)
 	running.Wait()
 
-	if len(successors) > 0 {
-		answer.Successor = &successors[0]
-	}
+	answer.Revision = revision
 	return answer, cmp.Or(revisionErr, err)
+}
+
+// maxUnprovenSearch limits the search in other directories whose result stops nothing. Clients wait for it, and other tenants can
+// make it slow.
+const maxUnprovenSearch = 5 * time.Second
+
+// witnessSuccessor returns a testimony without the revision. Without signatures, only the cluster's own directory is evidence.
+func (r Reader) witnessSuccessor(ctx context.Context, inv *Inventory, q backupformat.Witness) (backupformat.Testimony, error) {
+	if len(r.Trust.SignedBy) > 0 {
+		successors, err := r.findSuccessors(ctx, inv, q.Timeline, q.Exclude, q.Before)
+		return backupformat.Testimony{Successor: firstSuccessor(successors)}, err
+	}
+
+	own, err := r.readSpans(ctx, inv.withoutLater(q.Timeline, q.Before))
+	if successor := firstSuccessor(listSuccessors(inv.dir, q.Timeline, own, q.Exclude)); successor != nil || err != nil {
+		return backupformat.Testimony{Successor: successor}, err
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, maxUnprovenSearch)
+	defer cancel()
+	related, _ := r.readRelatedSpans(ctx, inv.dir, q.Timeline, own) // A failure costs only a Warning.
+	return backupformat.Testimony{Unproven: firstSuccessor(listSuccessors(inv.dir, q.Timeline, slices.Concat(own, related), q.Exclude))}, nil
+}
+
+func firstSuccessor(successors []backupformat.Successor) *backupformat.Successor {
+	if len(successors) == 0 {
+		return nil
+	}
+	return &successors[0]
 }
 
 // readWitnessInventory lists as little as it can while clients wait for the answer.

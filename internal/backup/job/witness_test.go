@@ -137,6 +137,56 @@ func TestWitnessSuccessor(t *testing.T) {
 	}
 }
 
+// TestUnsignedEvidence verifies that another tenant cannot stop a cluster whose store demands no signature, and that its recovery still asks.
+func TestUnsignedEvidence(t *testing.T) {
+	for name, c := range map[string]struct {
+		dir                     string
+		isSigned                bool
+		exclude                 []string
+		wantStop, wantsUnproven bool
+	}{
+		"unsigned, in another directory": {dir: "other/demo/", wantsUnproven: true},
+		"unsigned, and excluded":         {dir: "other/demo/", exclude: []string{"2"}},
+		"unsigned, in its own directory": {dir: "prod/demo/", wantStop: true},
+		"signed, in another directory":   {dir: "other/demo/", isSigned: true, wantStop: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := newHistory(t).startSite("prod/demo/", 1).run(1)
+			a.moveTo(2, c.dir).run(2)
+			if !c.isSigned {
+				a.selector.Trust.SignedBy = nil
+			}
+
+			answer, err := a.witness(a.st, backupformat.Witness{Timeline: 1, Exclude: c.exclude})
+			must(t, err)
+			if (answer.Successor != nil) != c.wantStop || (answer.Unproven != nil) != c.wantsUnproven {
+				t.Errorf("got the successor %+v, and the unproven one %+v", answer.Successor, answer.Unproven)
+			}
+			if found := a.successors(a.st, time.Time{}); len(found) != 1 {
+				t.Errorf("a recovery finds the successors %+v", found)
+			}
+		})
+	}
+}
+
+// TestWitnessAfterUndoneMove verifies that the exclusion of a move also gives up the timelines that it has had since.
+func TestWitnessAfterUndoneMove(t *testing.T) {
+	a := newHistory(t).startSite("prod/demo/", 1).run(1)
+	moved := a.moveTo(2, "other/demo/").run(2)
+	moved.restoreAt(3, 3, moved).run(4)
+
+	answer, err := a.witness(a.st, backupformat.Witness{Timeline: 1})
+	must(t, err)
+	if s := answer.Successor; s == nil || s.Timeline != 3 || s.Writes != 8 {
+		t.Errorf("got the successor %+v, want timeline 3 with its four writes and those of timeline 2", s)
+	}
+
+	answer, err = a.witness(a.st, backupformat.Witness{Timeline: 1, Exclude: []string{"2"}})
+	if err != nil || answer.Successor != nil {
+		t.Errorf("after the exclusion, got the successor %+v and the error %v", answer.Successor, err)
+	}
+}
+
 // refusingStore fails to return the objects whose keys contain a text.
 type refusingStore struct {
 	Store
