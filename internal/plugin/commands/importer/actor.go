@@ -135,6 +135,9 @@ func (a *actor) inspect(ctx context.Context, connect func(context.Context) error
 func (a *actor) claim() source.Claim {
 	claim := a.source.Claim()
 	claim.Claim = a.step.Claim
+	if claim.Open && a.target.object != nil {
+		_ = claim.Timeline.UnmarshalText([]byte(a.target.object.Status.ClusterID)) // Without it, the source asks after an undo.
+	}
 	return claim
 }
 

@@ -87,13 +87,16 @@ func (a *actor) awaitSource(ctx context.Context) (progress string, done bool, _ 
 		}
 	}
 
-	switch err := a.inspect(ctx, a.source.Etcd().Connect); {
-	case err != nil, exit.HasCode(a.silence): // Waiting cures no wrong password.
+	// Waiting cures no wrong password.
+	if err := a.inspect(ctx, a.source.Etcd().Connect); err != nil || exit.HasCode(a.silence) {
 		return "", false, cmp.Or(err, a.silence)
-	case a.silence != nil:
-		return fmt.Sprintf("Waiting for %s to answer: %v", a.sourceName(), a.silence), false, nil
 	}
-	return "", true, nil
+	if a.silence == nil {
+		return "", true, nil
+	}
+
+	cause, stalled := a.source.ExplainSilence()
+	return fmt.Sprintf("Waiting for %s to answer: %s", a.sourceName(), cmp.Or(cause, a.silence.Error())), false, stalled
 }
 
 func (a *actor) restoreServices(keepsUnreadyPods bool) func(context.Context) error {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/access"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/names"
@@ -161,7 +162,26 @@ func (c *Cluster) write(ctx context.Context, claim Claim, command string, isHibe
 		if cluster.Annotations[v1alpha1.AnnotationMoveCommand] = command; command == "" {
 			delete(cluster.Annotations, v1alpha1.AnnotationMoveCommand)
 		}
+
+		// A store that both use shows the target as the successor of this cluster, which would then not start.
+		if claim.Fence != 0 && claim.Timeline != 0 {
+			storeref.SetExcluded(cluster, claim.Timeline, claim.Undoing || claim.Canceled)
+		}
 	})
+}
+
+// ExplainSilence implements Controller.
+func (c *Cluster) ExplainSilence() (cause string, stalled error) {
+	status := c.object.Status
+	if status.ObservedGeneration < c.object.Generation {
+		return "", nil
+	}
+
+	cause = etcdcluster.FormatCondition(status.Conditions, status.Diagnoses, v1alpha1.ConditionReady)
+	if meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionQuorumAvailable) {
+		return cause, nil // The fence stalls the cluster too, but does not keep it from answering.
+	}
+	return cause, cmp.Or(etcdcluster.CheckNotStalled(c.object), etcdcluster.CheckNotPaused(c.object))
 }
 
 // DeletePods implements Controller. The operator does not hibernate a paused cluster.

@@ -34,6 +34,7 @@ var ErrStillAnswers = errors.New("the old etcd still answers")
 type External struct {
 	withoutServices
 	withoutClaim
+	withoutOperator
 
 	destination *Destination
 	secretName  string

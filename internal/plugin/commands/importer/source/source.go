@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/external"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/oldnames"
 	"github.com/quorate/quorate/internal/plugin/commands/importer/moveplan"
 	"github.com/quorate/quorate/internal/plugin/commands/importer/redirect"
@@ -68,6 +69,9 @@ type Controller interface {
 	Start(ctx context.Context, claim Claim, command string) error
 	// DeletePods speeds up a stop.
 	DeletePods(ctx context.Context) error
+	// ExplainSilence returns why a source that should run does not answer, or "" if that is unknown. The error is not nil if only
+	// the user can end that.
+	ExplainSilence() (cause string, stalled error)
 	// CheckStopped returns an error that wraps ErrStillAnswers if a member of an external source runs.
 	CheckStopped(ctx context.Context) error
 
@@ -95,6 +99,8 @@ type Claim struct {
 	Server    string `json:"server"`
 	Namespace string `json:"namespace"`
 	Name      string `json:"name"`
+	// Timeline is that of the target. It is set with Open, because only an open target writes to a store.
+	Timeline etcd.ClusterID `json:"timeline,omitzero"`
 
 	Replicas int32              `json:"replicas,omitempty"`
 	Services []redirect.Service `json:"services,omitempty"`
@@ -114,6 +120,11 @@ type Preview struct {
 	// Changes are those of the user's objects, and Clients those that cannot continue by themselves.
 	Changes, Clients, Notes []string
 }
+
+// withoutOperator implements the part of Controller that only an EtcdCluster needs.
+type withoutOperator struct{}
+
+func (withoutOperator) ExplainSilence() (string, error) { return "", nil }
 
 // withoutServices implements the part of Controller that only a StatefulSet needs.
 type withoutServices struct{}

@@ -26,6 +26,7 @@ import (
 // StatefulSet is an etcd in the namespace of the target, such as a release of Bitnami's chart. The target takes over its Services.
 type StatefulSet struct {
 	workload[*appsv1.StatefulSet]
+	withoutOperator
 	credentials Credentials
 }
 
