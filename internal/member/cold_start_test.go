@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/member/volume"
@@ -98,6 +99,10 @@ func TestColdStartKeepsClientsOut(t *testing.T) {
 
 	must(t, p.admit(start.ID, false))
 	p.requireCode("root", codes.OK)
+	putKey(t, p.etcd(), "k", "later")
+	if stop := p.report().Volume.LastStop; stop.Revision != revision {
+		t.Errorf("the stop at revision %d is reported as %+v", revision, stop)
+	}
 	if start := p.report().Etcd.ColdStart; start == nil || !start.Admitted {
 		t.Errorf("before the store has answered, the cold start is reported as %+v", start)
 	}
@@ -223,4 +228,39 @@ func TestFindingOfPeerKeepsGateClosed(t *testing.T) {
 
 	pods[0].recordFinding(nil)
 	awaitReady(pods...)
+}
+
+// TestFindingAfterGateHasOpened verifies that no member accepts a finding that was judged before one of them began to serve.
+func TestFindingAfterGateHasOpened(t *testing.T) {
+	t.Parallel()
+	pods := newFormedCluster(t, 3, withClosedGate)
+	var all []etcd.MemberID
+	for _, p := range pods {
+		all = append(all, p.authorization().MemberID)
+	}
+	sendFinding := func(p *pod) error {
+		request := p.provenanceRequest(func(next *memberapi.Provenance) { next.Finding = &memberapi.Finding{Kind: memberapi.FindingBehind} })
+		request.ClosedGates = all
+		_, err := p.control().RecordProvenance(t.Context(), request)
+		return err
+	}
+
+	coldStart(t, pods...)
+	_, followers := waitForLeader(t, pods) // The others would follow the leader at once.
+	must(t, followers[0].admit(followers[0].report().Etcd.ColdStart.ID, false))
+	awaitReady(followers[0])
+	for _, p := range pods {
+		if sendFinding(p) == nil {
+			t.Fatalf("%s has stopped, although %s serves", p.config.Name, followers[0].config.Name)
+		}
+	}
+
+	coldStart(t, pods...)
+	if deadline := pods[0].report().Etcd.ColdStart.DeadlineUnix; time.Until(time.Unix(deadline, 0)) < never/2 {
+		t.Errorf("a wait of %s is reported to end at %d", never, deadline)
+	}
+	for _, p := range pods {
+		must(t, sendFinding(p))
+		p.awaitState(memberapi.StateHeld)
+	}
 }

@@ -6,10 +6,10 @@ import (
 	"maps"
 	"net"
 	"net/netip"
-	"net/url"
 	"time"
 
 	"github.com/quorate/quorate/internal/member/peeraddress"
+	"github.com/quorate/quorate/internal/member/peerstatus"
 )
 
 // peerSyncInterval is how often the member list is compared with the directory. A pod takes longer to be evicted.
@@ -19,16 +19,8 @@ const peerSyncInterval = 500 * time.Millisecond
 func (m *Member) ResolvePeers(ctx context.Context, resolver *net.Resolver) {
 	lookUp := peeraddress.Install(resolver, func(name string) (netip.Addr, bool) { return m.peers.Find(name) })
 	m.peers = peeraddress.New(ctx, peeraddress.Config{
-		Host: hostNameOf(m.Config.PeerURL), Port: m.Config.Listen.Probe, Sign: m.Config.SignPeerRequest, LookUp: lookUp, Log: m.Log,
+		Host: peerstatus.HostOf(m.Config.PeerURL), Port: m.Config.Listen.Probe, Sign: m.Config.SignPeerRequest, LookUp: lookUp, Log: m.Log,
 	})
-}
-
-func hostNameOf(peerURL string) string {
-	u, err := url.Parse(peerURL)
-	if err != nil {
-		return ""
-	}
-	return u.Hostname()
 }
 
 // syncPeers tells the directory who the members are, and keeps their addresses for the next start. It begins while etcd starts.
@@ -53,7 +45,7 @@ func (m *Member) syncPeers() {
 		known, current := m.peers.Addresses(), map[string]netip.Addr{}
 		for _, member := range s.Members() {
 			for _, peerURL := range member.PeerURLs {
-				host := hostNameOf(peerURL)
+				host := peerstatus.HostOf(peerURL)
 				m.peers.Add(host, netip.Addr{})
 				if address := cmp.Or(known[host], stored[host]); address.IsValid() {
 					current[host] = address

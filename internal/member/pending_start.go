@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/member/boot"
 	"github.com/quorate/quorate/internal/member/control"
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/member/peerstatus"
 	"github.com/quorate/quorate/internal/member/server"
 )
 
@@ -24,16 +25,16 @@ func (m *Member) deferStart(decision boot.Decision, members etcd.Members) {
 	m.SetState(memberapi.StateStarting, "", decision.Message, "")
 	m.UpdateView(func(v *control.View) { v.PendingStart, v.Members = pending, members })
 
-	go m.startWithoutOperator(pending.ID, members, m.View().Record.Authorization.MemberID)
+	go m.startWithoutOperator(pending.ID, members, m.Peers())
 }
 
 // startWithoutOperator starts etcd once the other voters do not need this member, or the wait is over.
-func (m *Member) startWithoutOperator(id string, members etcd.Members, self etcd.MemberID) {
+func (m *Member) startWithoutOperator(id string, members etcd.Members, peers peerstatus.Peers) {
 	ctx, cancel := context.WithTimeout(context.Background(), m.Config.ColdStart.MaxStartDelay())
 	defer cancel()
 
 	isPending := func() bool { return m.View().PendingStart.ID == id }
-	hasQuorum := server.AwaitCurrentQuorum(ctx, m.Config, members, self, isPending)
+	hasQuorum := server.AwaitCurrentQuorum(ctx, peers, members, isPending)
 
 	start := func() error {
 		pending, isCurrent := m.TakePendingStart(id)

@@ -116,7 +116,7 @@ func TestOutdatedMemberListIsNoQuorum(t *testing.T) {
 	s := pods[0].member.View().Server
 	hasQuorum := func(members etcd.Members, rounds int) bool {
 		isWanted := func() bool { rounds--; return rounds > 0 }
-		return server.AwaitCurrentQuorum(t.Context(), pods[0].member.Config, members, s.ID(), isWanted)
+		return server.AwaitCurrentQuorum(t.Context(), pods[0].member.Peers(), members, isWanted)
 	}
 
 	if !hasQuorum(s.Members(), 200) {

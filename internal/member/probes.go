@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/internal/member/crosscheck"
 	"github.com/quorate/quorate/internal/member/peeraddress"
+	"github.com/quorate/quorate/internal/member/peerstatus"
 	"github.com/quorate/quorate/internal/member/server"
 )
 
@@ -39,16 +40,10 @@ func (m *Member) probeHandler() http.Handler {
 			writeProbeResponse(w, http.StatusInternalServerError, "the member's lifecycle hangs")
 		}
 	})
-	mux.Handle("GET "+server.ReadinessPath, readinessHandler(
-		func() string { return m.View().NotReadyMessage() }, func() int { return m.View().NotReadyStatus() }))
-	mux.HandleFunc("GET "+server.ShortagePath, func(w http.ResponseWriter, _ *http.Request) {
-		status, text := http.StatusOK, "ok"
-		if s := m.View().Server; s != nil {
-			status, text = s.Shortage()
-		}
-		writeProbeResponse(w, status, text)
-	})
-	mux.Handle("GET "+server.CurrentPath, limitRate("a linearizable read", http.HandlerFunc(m.serveCurrent)))
+	mux.Handle("GET "+peerstatus.ReadinessPath, readinessHandler(
+		func() string { return m.View().NotReadyMessage() }, func() int { return m.View().PeerStatus().NotReadyCode() }))
+	mux.HandleFunc("POST "+peerstatus.Path, m.servePeerStatus)
+	m.serveEarlierAgents(mux)
 	mux.HandleFunc("POST "+server.HoldPath, func(w http.ResponseWriter, r *http.Request) {
 		if s := m.View().Server; s != nil {
 			s.ServeHold(w, r)
@@ -68,13 +63,31 @@ func (m *Member) probeHandler() http.Handler {
 	return mux
 }
 
-// serveCurrent tells a starting peer whether this member has every acknowledged write.
-func (m *Member) serveCurrent(w http.ResponseWriter, r *http.Request) {
-	if s := m.View().Server; s == nil || !s.ConfirmsCurrent(r) {
-		writeProbeResponse(w, http.StatusServiceUnavailable, "no linearizable read succeeds, or the voters differ")
-		return
-	}
-	writeProbeResponse(w, http.StatusOK, "ok")
+// servePeerStatus has no limit of its rate, because only a peer can sign a request.
+func (m *Member) servePeerStatus(w http.ResponseWriter, r *http.Request) {
+	m.Peers().Serve(w, r, func() any {
+		status := m.View().PeerStatus()
+		status.IsCurrent = m.confirmsCurrent(r)
+		return status
+	})
+}
+
+// confirmsCurrent reports whether a starting peer asks if this member has every acknowledged write, and it has.
+func (m *Member) confirmsCurrent(r *http.Request) bool {
+	s, voters := m.View().Server, peerstatus.VotersOf(r)
+	return s != nil && voters != "" && s.ConfirmsCurrent(r.Context(), voters)
+}
+
+// serveEarlierAgents answers the peers that cannot sign their questions.
+func (m *Member) serveEarlierAgents(mux *http.ServeMux) {
+	mux.HandleFunc("GET "+peerstatus.ShortagePath, func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(m.View().PeerStatus().ShortageCode())
+	})
+	mux.Handle("GET "+peerstatus.CurrentPath, limitRate("a linearizable read", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !m.confirmsCurrent(r) {
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
+	})))
 }
 
 // readinessHandler reports whether the member should get clients. With ?wait, a member that was never ready delays its

@@ -186,7 +186,7 @@ func (m *Member) becomeSurvivor() error {
 	}
 	m.UpdateView(func(v *control.View) {
 		v.Record, v.Provenance = record, memberapi.Provenance{}
-		v.LogEnd, v.Database, v.Members = nil, nil, nil
+		v.LogEnd, v.Database, v.Members, v.LastStop = nil, nil, nil, memberapi.LastStop{}
 	})
 	m.ResetCrashes()
 	m.Log.Info("the member is a cluster of its own", zap.String("grant", record.Survived),

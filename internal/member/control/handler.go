@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"sync/atomic"
@@ -11,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/boot"
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/member/peerstatus"
 	"github.com/quorate/quorate/internal/member/restore"
 	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/member/volume"
@@ -80,6 +82,8 @@ type View struct {
 	Provenance memberapi.Provenance
 	// Database is the last applied entry, read together with LogEnd. It is nil until the volume has been read.
 	Database *memberapi.DatabasePosition
+	// LastStop is read together with Database.
+	LastStop memberapi.LastStop
 }
 
 // PendingStart is a start of etcd that waits, because the volume may be a copy. See boot.StartWhenAllowed.
@@ -104,6 +108,12 @@ func (h *Handler) View() View {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
 	return h.view
+}
+
+// Peers returns how the member asks and answers the others. Without an authorization, no peer has a request for it.
+func (h *Handler) Peers() peerstatus.Peers {
+	authorization := cmp.Or(h.View().Record.Authorization, &memberapi.Authorization{})
+	return h.Config.Peers(authorization.ClusterID, authorization.MemberID)
 }
 
 // UpdateView modifies the view and logs a change of state or reason.
@@ -146,7 +156,9 @@ func (h *Handler) ResetCrashes() {
 // SetStoppedPositions stores in the view the last entries of the WAL and the database, and the member list of a halted or held
 // member. The operator chooses a survivor by these values, so they must be read while etcd is stopped.
 func (h *Handler) SetStoppedPositions(wal volume.WAL, db volume.Database) {
+	lastStop := memberapi.LastStop{Revision: db.LastPosition().Revision, ServedUnix: max(0, h.Layout.LastServed().Unix())}
 	h.UpdateView(func(v *View) {
+		v.LastStop = lastStop
 		v.LogEnd, v.Database, v.Members = wal.LastPosition(), new(db.LastPosition()), nil
 		if v.Record.Halted != "" || v.Provenance.Holds() {
 			v.Members = db.Members

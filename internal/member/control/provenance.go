@@ -1,12 +1,16 @@
 package control
 
 import (
+	"context"
 	"reflect"
+	"slices"
 
 	"go.uber.org/zap"
 
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/boot"
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/member/peerstatus"
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
@@ -18,6 +22,13 @@ func (h *Handler) recordProvenance(req memberapi.ProvenanceRequest) (followUp fu
 	}
 	if next.Version == v.Provenance.Version { // a repeated request
 		return nil, nil
+	}
+
+	if !h.sealGate(v, req.ClosedGates) {
+		return nil, memberapi.Refuse("", "A member has begun to serve since the check. Read the report again.")
+	}
+	if v.Server != nil {
+		defer v.Server.UnsealGate() // After a finding, etcd has stopped by then.
 	}
 
 	if err := h.Layout.WriteProvenance(req.ClusterID, next); err != nil {
@@ -38,6 +49,20 @@ func (h *Handler) recordProvenance(req memberapi.ProvenanceRequest) (followUp fu
 	default:
 		return nil, nil
 	}
+}
+
+// sealGate reports whether none of these members serves. If this member is one of them, its gate then stays closed.
+func (h *Handler) sealGate(v View, closedGates []etcd.MemberID) bool {
+	peers, members := h.Peers(), v.Members
+	if v.Server != nil {
+		members = v.Server.Members()
+	}
+
+	gated := slices.DeleteFunc(slices.Clone(members), func(m etcd.Member) bool { return !slices.Contains(closedGates, m.ID) })
+	if slices.ContainsFunc(peers.AskAll(context.Background(), gated), func(s peerstatus.Status) bool { return s.Serves }) {
+		return false
+	}
+	return v.Server == nil || !slices.Contains(closedGates, peers.Self) || v.Server.SealGate()
 }
 
 // checkProvenance returns a refusal unless the request continues or repeats the record of this volume.

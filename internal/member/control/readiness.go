@@ -2,22 +2,19 @@ package control
 
 import (
 	"fmt"
-	"net/http"
 
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/member/server"
+	"github.com/quorate/quorate/internal/member/peerstatus"
 )
 
-// NotReadyStatus returns the HTTP status of a member that is not ready. It tells its peers whether they may serve.
-func (v View) NotReadyStatus() int {
-	switch {
-	case v.Provenance.ConcernsCluster():
-		return server.StatusHasFinding
-	case v.Server != nil && v.Server.AwaitsCheck():
-		return server.StatusAwaitsCheck
-	default:
-		return http.StatusServiceUnavailable
+// PeerStatus returns what the member tells its peers.
+func (v View) PeerStatus() peerstatus.Status {
+	status := peerstatus.Status{Serves: v.NotReadyMessage() == ""}
+	status.HasFinding = !status.Serves && v.Provenance.ConcernsCluster()
+	if v.Server != nil {
+		status.AwaitsCheck, status.Shortage = v.Server.AwaitsCheck(), v.Server.Shortage()
 	}
+	return status
 }
 
 // NotReadyMessage explains why this member should get no clients. It returns "" if the member is ready.

@@ -23,7 +23,7 @@ func (h *Handler) Report() memberapi.Report {
 		Confirmed: record.SuspectedLoss != nil && record.SuspectedLoss.Reason == v.Reason,
 		Volume: memberapi.Volume{
 			ID: record.ID, Contents: v.Contents, EmptyStarts: record.EmptyStarts, RestartWouldCount: record.RestartWouldCount(volume.CurrentUptime()),
-			Authorization: record.Authorization, Halted: record.Halted, Survived: record.Survived,
+			Authorization: record.Authorization, Halted: record.Halted, Survived: record.Survived, LastStop: v.LastStop,
 		},
 		Binary: etcdline.BinaryVersion().String(), Trust: h.Config.Trust(v.Server), Snapshot: snapshot, Archive: h.ArchiveStatus(),
 		AgentVersion: version.Version, VolumeFormat: volume.Format, PendingStart: v.PendingStart.ID,

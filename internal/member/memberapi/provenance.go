@@ -51,7 +51,7 @@ type Supersession struct {
 type VolumeIdentity struct {
 	// Name is the name of the PersistentVolume.
 	Name string `json:"name"`
-	// Handle locates the storage: CSIHandlePrefix and the driver's ID, or a path. It is empty if it is unknown.
+	// Handle locates the storage. It is empty if it is unknown. Only the operator interprets it.
 	Handle string `json:"handle,omitempty"`
 }
 
@@ -106,7 +106,8 @@ type Finding struct {
 	Alone bool `json:"alone,omitempty"`
 	// Revision is the highest revision that a member had at the start. It is zero if that is unknown.
 	Revision int64 `json:"revision,omitempty"`
-	// NewestRevision is the revision that the witness has of this timeline. It is set for FindingBehind.
+	// NewestRevision is the revision that the witness has of this timeline. For FindingSuperseded, it is Successor.ForkRevision
+	// plus the successor's writes in the store. It is zero if it is unknown.
 	NewestRevision int64 `json:"newestRevision,omitempty"`
 	// Successor is set for FindingSuperseded.
 	Successor Successor `json:"successor,omitzero"`
@@ -147,4 +148,7 @@ type ProvenanceRequest struct {
 	VolumeID   string         `json:"volumeID"`
 	ClusterID  etcd.ClusterID `json:"clusterID"`
 	Provenance Provenance     `json:"provenance"`
+	// ClosedGates lists the members that kept clients out when the operator judged the data. If one of them has begun to serve, the
+	// agent rejects the request, because the finding is then late, or even wrong.
+	ClosedGates []etcd.MemberID `json:"closedGates,omitempty"`
 }

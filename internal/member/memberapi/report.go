@@ -85,6 +85,16 @@ type Volume struct {
 	ForkShortfall int64 `json:"forkShortfall,omitempty"`
 	// Provenance is nil if the agent cannot record one.
 	Provenance *Provenance `json:"provenance,omitempty"`
+	// LastStop is zero if the agent does not report it.
+	LastStop LastStop `json:"lastStop,omitzero"`
+}
+
+// LastStop is how the agent has found the volume while etcd did not run. It does not change when etcd starts.
+type LastStop struct {
+	// Revision is that of the database, or zero if there is none.
+	Revision int64 `json:"revision,omitempty"`
+	// ServedUnix is when the member last served clients, in seconds since 1970, or zero if that is unknown.
+	ServedUnix int64 `json:"servedUnix,omitempty"`
 }
 
 // Authorization is the identity under which the agent may start etcd on a volume without the operator. The agent syncs

@@ -45,6 +45,15 @@ type greeting struct {
 	Address netip.Addr `json:"address"`
 	// Peers has the last addresses of the other members, by host name.
 	Peers map[string]netip.Addr `json:"peers"`
+	// SignsStatus is missing only in the answer of an agent that does not have peerstatus.Path.
+	SignsStatus bool `json:"signsStatus"`
+}
+
+// IsEarlierAgent reports whether a signed greeting proves that the agent on host cannot sign its status. from is the caller's host.
+func IsEarlierAgent(ctx context.Context, sign peercall.Signer, from, host string, port int) bool {
+	request := peercall.Request{Address: net.JoinHostPort(host, strconv.Itoa(port)), Receiver: host, Path: Path, Query: url.Values{"from": {from}}}
+	var answer greeting
+	return sign.Call(ctx, request, &answer) == nil && !answer.SignsStatus
 }
 
 // Config is what a Directory needs.
@@ -127,7 +136,7 @@ func (d *Directory) Find(name string) (netip.Addr, bool) {
 func (d *Directory) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	d.config.Sign.Serve(w, r, d.config.Host, func() any {
 		d.noteGreeting(r.URL.Query().Get("from"), parseAddress(r.RemoteAddr))
-		return greeting{Address: parseAddress(fmt.Sprint(r.Context().Value(http.LocalAddrContextKey))), Peers: d.Addresses()}
+		return greeting{Address: parseAddress(fmt.Sprint(r.Context().Value(http.LocalAddrContextKey))), Peers: d.Addresses(), SignsStatus: true}
 	})
 }
 

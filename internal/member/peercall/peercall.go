@@ -21,7 +21,13 @@ const (
 	maxAnswerBytes  = 16 << 10
 )
 
-var errNotSigned = errors.New("the answer is not signed by the member")
+// Anybody on the network can cause these errors of Call.
+var (
+	// ErrNotSigned means that an answer has arrived, but without the receiver's signature.
+	ErrNotSigned = errors.New("the answer is not signed by the member")
+	// ErrUnknownPath is how an agent answers that does not have the path yet.
+	ErrUnknownPath = errors.New("the member does not know this request")
+)
 
 // transport uses no proxy. It keeps no connection, because one to the former address of a pod would hang.
 var transport = &http.Transport{DisableKeepAlives: true, MaxResponseHeaderBytes: bounds.MaxHeaderBytes}
@@ -67,10 +73,29 @@ func (sign Signer) Call(ctx context.Context, r Request, answer any) error {
 	if err != nil {
 		return err
 	}
-	if !hmac.Equal([]byte(response.Header.Get(signatureHeader)), []byte(sign.signAnswer(signature, body))) {
-		return errNotSigned
+
+	switch {
+	case response.StatusCode == http.StatusNotFound:
+		return ErrUnknownPath
+	case !hmac.Equal([]byte(response.Header.Get(signatureHeader)), []byte(sign.signAnswer(signature, body))):
+		return ErrNotSigned
 	}
 	return json.Unmarshal(body, answer)
+}
+
+// ReadUnsignedStatus returns the HTTP status of a path, or 0 if there is no response. Anybody on the network can forge it.
+func ReadUnsignedStatus(ctx context.Context, address, path string) int {
+	request, err := http.NewRequestWithContext(ctx, http.MethodHead, "http://"+address+path, nil)
+	if err != nil {
+		return 0
+	}
+
+	response, err := transport.RoundTrip(request)
+	if err != nil {
+		return 0
+	}
+	_ = response.Body.Close()
+	return response.StatusCode
 }
 
 // Serve responds with the result of answer, if a member has signed the request for this receiver.

@@ -3,9 +3,6 @@ package server
 import (
 	"cmp"
 	"context"
-	"net/http"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"go.uber.org/zap"
@@ -13,22 +10,13 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/member/peerstatus"
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
 // A volume may be older than it looks, so etcd starts behind a gate that keeps clients from the data. A member that finds
 // its peers serving opens the gate at once. Otherwise the start is cold: the operator compares the data with what it and
 // the store know, and then admits clients. Members must also restart alone, so the gate opens by itself after a wait.
-
-// ReadinessPath is the path of the readiness probe. Besides 200 and 503, it answers with the two statuses below.
-const ReadinessPath = "/readyz"
-
-const (
-	// StatusAwaitsCheck means that the member's gate is closed.
-	StatusAwaitsCheck = http.StatusTooEarly
-	// StatusHasFinding means that the member's volume has a finding about the whole cluster.
-	StatusHasFinding = http.StatusLocked
-)
 
 const (
 	// ordinaryWait leaves ten of the promised 30 seconds for etcd's start and the election.
@@ -134,14 +122,15 @@ func (s *Server) guardGate(gate *startGate, startedAt, lastServed time.Time, log
 			continue
 		}
 
-		leaderStatus := s.askLeader(ctx)
-		leaderHasWaited = leaderHasWaited || leaderStatus == StatusAwaitsCheck
-		if leaderStatus == http.StatusOK {
+		leader := s.askLeader(ctx)
+		leaderHasWaited = leaderHasWaited || leader.AwaitsCheck
+		if leader.Serves {
 			gate.open(!leaderHasWaited)
-			break
+			continue
 		}
 		if deadline.IsZero() {
 			deadline = roundStart.Add(s.config.ColdStart.chooseWait(roundStart.Sub(lastServed), roundStart.Sub(startedAt)))
+			gate.setDeadline(deadline)
 		}
 		if !s.confirmRevision(ctx, gate) {
 			continue
@@ -172,40 +161,26 @@ func (s *Server) confirmRevision(ctx context.Context, gate *startGate) bool {
 	return s.Scanner.WithBackend(func(etcdline.Backend) { gate.setRevision(s.Server.KV().Rev()) }) == nil
 }
 
-// askLeader returns the status of the leader's readiness probe, or 0 if this member leads or gets no answer.
-func (s *Server) askLeader(ctx context.Context) int {
+// askLeader returns the status of the leader. It is zero if this member leads.
+func (s *Server) askLeader(ctx context.Context) peerstatus.Status {
 	leader, isListed := s.Members().ByID(s.leader())
 	if !isListed || leader.ID == s.ID() {
-		return 0
+		return peerstatus.Status{}
 	}
-	return s.askReadiness(ctx, leader)
+	return s.peers().Ask(ctx, leader)
 }
 
 // countServingVoters counts the other voters that serve clients, and those that have a finding.
 func (s *Server) countServingVoters(ctx context.Context) (serving, withFinding int) {
-	var servingCount, findingCount atomic.Int32
-	var wg sync.WaitGroup
-	for _, voter := range s.Members().Voters() {
-		if voter.ID == s.ID() {
-			continue
+	for _, status := range s.peers().AskAll(ctx, s.Members().Voters()) {
+		if status.Serves {
+			serving++
 		}
-		wg.Go(func() {
-			switch s.askReadiness(ctx, voter) {
-			case http.StatusOK:
-				servingCount.Add(1)
-			case StatusHasFinding:
-				findingCount.Add(1)
-			}
-		})
+		if status.HasFinding {
+			withFinding++
+		}
 	}
-	wg.Wait()
-	return int(servingCount.Load()), int(findingCount.Load())
-}
-
-func (s *Server) askReadiness(ctx context.Context, m etcd.Member) int {
-	ctx, cancel := context.WithTimeout(ctx, peerPollTimeout)
-	defer cancel()
-	return s.askPeer(ctx, m, http.MethodHead, ReadinessPath)
+	return serving, withFinding
 }
 
 // renewLeasesUntilDone keeps all leases alive while their owners cannot renew them. That also keeps the revision still.

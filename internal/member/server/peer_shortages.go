@@ -1,100 +1,81 @@
 package server
 
 import (
-	"cmp"
 	"context"
-	"net/http"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/peerstatus"
 )
 
-// ShortagePath is the path on the probe port that tells the other members whether to hold back large writes.
-const ShortagePath = "/volumez"
-
-// The HTTP statuses of ShortagePath.
-const (
-	noShortage       = http.StatusOK
-	volumeNearlyFull = http.StatusInsufficientStorage
-	leaderLogFull    = http.StatusTooManyRequests
-)
-
-// Shortage returns the HTTP status and the text for ShortagePath. A follower does not report a full log: it would stop
-// the large writes of the whole cluster for as long as it applies nothing.
-func (s *Server) Shortage() (int, string) {
+// Shortage returns why the other members should hold back large writes, or "". A follower does not report a full log: it would
+// stop the large writes of the whole cluster for as long as it applies nothing.
+func (s *Server) Shortage() peerstatus.Shortage {
 	switch {
 	case s.Space().IsNearlyFull():
-		return volumeNearlyFull, "the volume is nearly full"
+		return peerstatus.VolumeNearlyFull
 	case s.monitor.logFull.Load() && s.leader() == s.ID():
-		return leaderLogFull, "the raft log takes too much memory"
+		return peerstatus.LeaderLogFull
 	default:
-		return noShortage, "ok"
+		return ""
 	}
 }
 
-const (
-	// peerPollBytes is the amount of large writes after which the peers are polled. Without large writes there is no traffic.
-	peerPollBytes   = 1 << 20
-	peerPollTimeout = time.Second
-)
+// peerPollBytes is the amount of large writes after which the peers are polled. Without large writes there is no traffic.
+const peerPollBytes = 1 << 20
 
 // peerShortages tracks which other members are short of space or memory, because all of them store a write through this
 // member. A peer that does not respond counts as having room: a failed member must not stop writes.
 type peerShortages struct {
-	transport     *http.Transport
 	unpolledBytes atomic.Int64
 	polling       sync.Map // set of etcd.MemberID
 	reported      sync.Map // etcd.MemberID to peerShortage
 }
 
-func newPeerShortages() *peerShortages {
-	return &peerShortages{transport: newProbeTransport()}
-}
-
 type peerShortage struct {
-	name   etcd.MemberName
-	status int
+	name     etcd.MemberName
+	shortage peerstatus.Shortage
 }
 
-// find returns a peer whose last response had the given status.
-func (p *peerShortages) find(status int) (etcd.MemberName, bool) {
+// find returns a peer whose last answer had this shortage.
+func (p *peerShortages) find(shortage peerstatus.Shortage) (etcd.MemberName, bool) {
 	for _, value := range p.reported.Range {
-		if shortage := value.(peerShortage); shortage.status == status {
-			return shortage.name, true
+		if peer := value.(peerShortage); peer.shortage == shortage {
+			return peer.name, true
 		}
 	}
 	return "", false
 }
 
-// pollPeerShortages polls each peer in the background after enough large writes, and keeps polling a peer until it has room again.
+// pollPeerShortages polls each peer in the background after enough large writes.
 func (s *Server) pollPeerShortages(ctx context.Context) {
-	p := s.peers
-	if p.unpolledBytes.Load() < peerPollBytes {
+	if s.shortages.unpolledBytes.Load() < peerPollBytes {
 		return
 	}
-	p.unpolledBytes.Store(0)
+	s.shortages.unpolledBytes.Store(0)
+
 	for _, m := range s.Members() {
 		if m.ID == s.ID() {
 			continue
 		}
-		if _, running := p.polling.LoadOrStore(m.ID, true); running {
-			continue
+		if _, isPolled := s.shortages.polling.LoadOrStore(m.ID, true); !isPolled {
+			go s.pollUntilRoom(ctx, m)
 		}
-		go func() {
-			defer p.polling.Delete(m.ID)
-			defer p.reported.Delete(m.ID)
-			for status := s.askShortage(ctx, m); status == volumeNearlyFull || status == leaderLogFull; status = s.askShortage(ctx, m) {
-				p.reported.Store(m.ID, peerShortage{m.Name, status})
-				s.sleep(ctx, volumeInterval)
-			}
-		}()
 	}
 }
 
-func (s *Server) askShortage(ctx context.Context, m etcd.Member) (status int) {
-	ctx, cancel := context.WithTimeout(ctx, peerPollTimeout)
-	defer cancel()
-	return cmp.Or(s.askPeer(ctx, m, http.MethodHead, ShortagePath), noShortage)
+// pollUntilRoom records a peer's shortage for as long as it reports one.
+func (s *Server) pollUntilRoom(ctx context.Context, m etcd.Member) {
+	defer s.shortages.polling.Delete(m.ID)
+	defer s.shortages.reported.Delete(m.ID)
+
+	for !s.Server.IsIDRemoved(uint64(m.ID)) {
+		shortage := s.peers().Ask(ctx, m).Shortage
+		if shortage == "" {
+			return
+		}
+		s.shortages.reported.Store(m.ID, peerShortage{m.Name, shortage})
+		s.sleep(ctx, volumeInterval)
+	}
 }

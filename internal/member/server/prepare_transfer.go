@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"crypto/hmac"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -11,6 +12,7 @@ import (
 	"sync/atomic"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/peercall"
 )
 
 // HoldPath is the path on the probe port at which the leader asks for a hold of proposals, with POST and a signature.
@@ -49,7 +51,8 @@ func (s *Server) askVotersToHold(ctx context.Context, progress raftProgress) (al
 		}
 
 		peers.Go(func() {
-			if s.askPeer(ctx, m, http.MethodPost, HoldPath+"?"+query.Encode()) == 0 {
+			// An earlier agent holds its writes too, but does not sign the answer. A forged one ends the wait no sooner than a reset does.
+			if err := s.peers().Call(ctx, m, HoldPath, query, &struct{}{}); err != nil && !errors.Is(err, peercall.ErrNotSigned) {
 				hasFailed.Store(true)
 			}
 		})
@@ -67,7 +70,9 @@ func (s *Server) ServeHold(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "only the current leader can send this request", http.StatusForbidden)
 		return
 	}
+
 	<-s.filter.HoldProposals()
+	s.peers().Serve(w, r, func() any { return struct{}{} })
 }
 
 // signHold covers leader and term, so that a recorded request is useless after the transfer.

@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/member/clientconn"
 	"github.com/quorate/quorate/internal/member/filter/membudget"
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/member/peerstatus"
 )
 
 // interceptRequest runs the request filter, and behind it HashKV and the hold before MoveLeader. It is one interceptor, because a
@@ -61,7 +62,7 @@ func (s *Server) FindNearlyFullVolume(excessBytes int64) (etcd.MemberName, bool)
 	if space.IsNearlyFull() {
 		return s.config.Name, true
 	}
-	return s.peers.find(volumeNearlyFull)
+	return s.shortages.find(peerstatus.VolumeNearlyFull)
 }
 
 // FindFullLog implements filter.Member.
@@ -69,7 +70,7 @@ func (s *Server) FindFullLog() (etcd.MemberName, bool) {
 	if s.monitor.logFull.Load() {
 		return s.config.Name, true
 	}
-	return s.peers.find(leaderLogFull)
+	return s.shortages.find(peerstatus.LeaderLogFull)
 }
 
 // NoteDefragmentation implements filter.Member.
@@ -81,7 +82,7 @@ func (s *Server) VisitRecords(first, last int64, visit func(records.Record) bool
 }
 
 // RecordLargeWrite implements filter.Member.
-func (s *Server) RecordLargeWrite(bytes int64) { s.peers.unpolledBytes.Add(bytes) }
+func (s *Server) RecordLargeWrite(bytes int64) { s.shortages.unpolledBytes.Add(bytes) }
 
 // readMemory follows the memory limit, which an in-place resize changes.
 func (s *Server) readMemory() int64 {

@@ -35,10 +35,10 @@ type Server struct {
 	startTime time.Time
 	loadTime  time.Duration // how long a joining member took to load the leader's data
 
-	monitor volumeMonitor
-	peers   *peerShortages
-	filter  *filter.Filter
-	conns   *clientconn.Table
+	monitor   volumeMonitor
+	shortages peerShortages
+	filter    *filter.Filter
+	conns     *clientconn.Table
 
 	gateOpened atomic.Bool               // see OpenGate
 	startGate  atomic.Pointer[startGate] // nil if etcd has started without a gate
@@ -80,7 +80,7 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 	defer etcdFlagsMu.RUnlock()
 	s := &Server{
 		config: config, Stopped: make(chan struct{}), Clients: port, databaseAtStart: membersAtStart(volume.Layout(config.Dir)),
-		loadedTrust: config.trustOnDisk(), peers: newPeerShortages(), fence: fenceState{renewedAt: time.Now()},
+		loadedTrust: config.trustOnDisk(), fence: fenceState{renewedAt: time.Now()},
 	}
 	if config.ColdStart.IsGated {
 		s.startGate.Store(newStartGate())

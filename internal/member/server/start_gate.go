@@ -20,6 +20,8 @@ type startGate struct {
 	state memberapi.ColdStart
 	// isChecked is true once the operator has nothing left to check. The gate is then open.
 	isChecked bool
+	// isSealed is true while a finding is about to stop etcd. The gate then does not open.
+	isSealed bool
 	// confirmedAt is the time of the first linearizable read, or zero.
 	confirmedAt time.Time
 }
@@ -45,6 +47,9 @@ func (g *startGate) open(isChecked bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 
+	if g.isSealed {
+		return
+	}
 	g.isChecked = g.isChecked || isChecked
 	if !g.state.Admitted {
 		g.state.Admitted, g.state.UnixMilli = true, time.Now().UnixMilli()
@@ -72,6 +77,24 @@ func (g *startGate) setRevision(revision int64) {
 	g.state.Revision, g.confirmedAt = revision, time.Now()
 }
 
+func (g *startGate) setDeadline(deadline time.Time) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.state.DeadlineUnix = deadline.Unix() + 1
+}
+
+// seal keeps a closed gate from opening, or allows that again. It returns false if the gate is open.
+func (g *startGate) seal(isSealed bool) bool {
+	if g == nil {
+		return false
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+
+	g.isSealed = isSealed && !g.state.Admitted
+	return !g.state.Admitted
+}
+
 // waited returns for how long the open gate has kept clients from an etcd that could have served them.
 func (g *startGate) waited() time.Duration {
 	g.mu.Lock()
@@ -85,6 +108,12 @@ func (g *startGate) waited() time.Duration {
 
 // AwaitsCheck reports whether the gate of a cold start is closed. It takes no lock.
 func (s *Server) AwaitsCheck() bool { return !s.startGate.Load().isOpen() }
+
+// SealGate keeps the gate closed until UnsealGate. It returns false if clients are admitted already.
+func (s *Server) SealGate() bool { return s.startGate.Load().seal(true) }
+
+// UnsealGate lets the gate open again.
+func (s *Server) UnsealGate() { s.startGate.Load().seal(false) }
 
 // IsUnchecked reports whether the operator has yet to complete the check of a cold start.
 func (s *Server) IsUnchecked() bool { return s.startGate.Load().report() != nil }

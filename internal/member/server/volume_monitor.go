@@ -51,7 +51,6 @@ func (s *Server) startVolumeMonitor(maxWALs uint, log *zap.Logger) {
 	})
 	go func() {
 		defer close(s.monitor.done)
-		defer s.peers.transport.CloseIdleConnections()
 		ctx, cancel := context.WithCancel(context.Background())
 		defer cancel()
 		for lastHadRoom := time.Now(); s.sleep(ctx, volumeInterval); {
