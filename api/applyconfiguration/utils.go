@@ -136,8 +136,12 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.MemberImageRecordApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("MemberStatus"):
 		return &apiv1alpha1.MemberStatusApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("MemberVolume"):
+		return &apiv1alpha1.MemberVolumeApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Metadata"):
 		return &apiv1alpha1.MetadataApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("MigratedVolume"):
+		return &apiv1alpha1.MigratedVolumeApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("MoveRecord"):
 		return &apiv1alpha1.MoveRecordApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("MoveStatus"):

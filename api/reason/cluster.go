@@ -108,7 +108,8 @@ const (
 	RetryingBootstrap Reason = "RetryingBootstrap"
 	// VolumeMismatch: volumes of different clusters are attached to this one, or may be. Quorate changes nothing.
 	VolumeMismatch Reason = "VolumeMismatch"
-	// VolumesCopied: the volumes are copies. Copies of the cluster's own volumes start a new timeline, unless there is newer data.
+	// VolumesCopied: the volumes are copies. Copies of the cluster's own volumes start a new timeline, unless there is newer data,
+	// or they may be the migration of a hibernated cluster.
 	// On copies of another cluster's volumes, as in a namespace that was restored under another name, the members do not start:
 	// they would join that cluster.
 	VolumesCopied Reason = "VolumesCopied"

@@ -6,7 +6,8 @@ const (
 	// the client Service exists. False: the reason and the message describe the current step, or why Quorate is waiting.
 	ConditionReady = "Ready"
 	// ConditionQuorumAvailable: True: etcd answers linearizable reads. The reason is QuorumHealthy if a majority of the voters is also
-	// ready for clients, and otherwise MemberNotReady. False: there is no quorum. Unknown: etcd does not answer the operator, but may serve clients.
+	// ready for clients, and otherwise MemberNotReady. False: there is no quorum, or the check of a cold start keeps
+	// clients out. Unknown: etcd does not answer the operator, but may serve clients.
 	ConditionQuorumAvailable = "QuorumAvailable"
 	// ConditionProgressing: True: Quorate is changing the cluster, or is waiting for an event that normally needs no
 	// user action.

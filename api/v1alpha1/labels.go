@@ -40,8 +40,15 @@ const (
 	// AnnotationReplace is set by a user on an EtcdCluster to declare a member lost. Its value is the member ID.
 	AnnotationReplace = GroupName + "/replace"
 	// AnnotationExclude is set by a user on an EtcdCluster whose spec cannot have bootstrap.restore.exclude. Its value is the IDs of
-	// timelines, separated by commas. They do not count as successors of the cluster.
+	// timelines, separated by commas. They do not count as successors of the cluster. `kubectl quorate import --undo` adds the one that
+	// it gives up.
 	AnnotationExclude = GroupName + "/exclude"
+	// AnnotationVolumesMigrated is set by a user on an EtcdCluster to declare that its volumes were copied after a hibernation, and so
+	// have all its data. Its value is status.hibernation.id, so it has no effect after the next hibernation.
+	AnnotationVolumesMigrated = GroupName + "/volumes-migrated"
+	// AnnotationAdmitClients is set by a user on an EtcdCluster to end the wait of one cold start for its check. The condition Ready has
+	// the value.
+	AnnotationAdmitClients = GroupName + "/admit-clients"
 	// AnnotationStartEmpty is set by a user on an EtcdCluster to let it start empty if its store has no backup of it. Its value is the
 	// UID of the EtcdCluster itself, so a copy in git or in a backup of the namespace has no effect.
 	AnnotationStartEmpty = GroupName + "/start-empty"

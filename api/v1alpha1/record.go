@@ -78,6 +78,12 @@ type ClusterRecord struct {
 	// +optional
 	DataCheck DataCheck `json:"dataCheck,omitempty"`
 
+	// The volumes that were accepted after a migration. Any other volume of these members is a copy.
+	// +kubebuilder:validation:MaxItems=32
+	// +listType=atomic
+	// +optional
+	MigratedVolumes []MigratedVolume `json:"migratedVolumes,omitempty"`
+
 	// The alarm with which a move has stopped the cluster's writes. It stays while no member runs.
 	// +kubebuilder:validation:MaxLength=16
 	// +optional

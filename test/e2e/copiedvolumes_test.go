@@ -131,7 +131,7 @@ func (ns *namespace) createLocalPVC(dir string, template corev1.PersistentVolume
 		nodes.Operator, nodes.Values = corev1.NodeSelectorOpIn, onlyOn
 	}
 
-	volume := &corev1.PersistentVolume{Name: ns.name + "-" + template.Name}
+	volume := &corev1.PersistentVolume{GenerateName: ns.name + "-" + template.Name + "-"}
 	volume.Spec.Capacity, volume.Spec.AccessModes = template.Status.Capacity, template.Spec.AccessModes
 	volume.Spec.StorageClassName = *template.Spec.StorageClassName
 	volume.Spec.Local = &corev1.LocalVolumeSource{Path: dir}

@@ -5,12 +5,20 @@ package e2e
 import (
 	"context"
 	"errors"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	batchv1 "k8s.io/api/batch/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/cure"
 	"github.com/quorate/quorate/test/tier"
 )
 
@@ -45,4 +53,46 @@ func TestColdStartAsksStore(t *testing.T) {
 	if check := s.object().Status.Record.DataCheck; check != "" {
 		t.Errorf("status.record.dataCheck is still %s", check)
 	}
+}
+
+// TestWakeWithBrokenStore verifies what ends the wait for a store: the printed command if it is down, and nothing if it refuses.
+func TestWakeWithBrokenStore(t *testing.T) {
+	tier.Declare(t, 60*tier.Seconds, tier.S3Server)
+	t.Parallel()
+	s := newSite(t)
+	s.apply(s.storeManifest("main"), clusterManifest("storeName: main"), scheduleManifest())
+	s.waitForHealthy()
+	keys, volume := s.writeKeys("before", 10), s.volumeDir(0)
+
+	// wakeAfterLongOutage removes the time of the last service, so that a failover is possible, and the member waits for three minutes.
+	wakeAfterLongOutage := func(breakStore func()) {
+		s.runPlugin("hibernate", s.name, "--yes")
+		must(t, os.RemoveAll(filepath.Join(volume, "served")))
+		breakStore()
+		s.update(withHibernated(false))
+	}
+
+	wakeAfterLongOutage(func() { s.server.reconfigure(withStoreDown(true)) })
+	waiting := s.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, string(reason.CheckingColdStart),
+		"No client is served", "has not answered", "at the latest")
+	s.waitForCondition(v1alpha1.ConditionQuorumAvailable, metav1.ConditionFalse, string(reason.CheckingColdStart))
+	said := readMessage(waiting, v1alpha1.ConditionReady)
+	if text := said.String(); strings.Contains(text, "STORE") || strings.Contains(text, "spec.secretName") {
+		t.Errorf("the advice does not know the store and its Secret: %s", text)
+	}
+	status, _ := s.pluginCommand(longContext(t), "status", s.name).CombinedOutput()
+	t.Logf("%s", status)
+
+	followed := cure.Follow(t, advice.AdmitClients).Reached(said)
+	s.runPrinted(followed.Command())
+	s.waitForEvent("AdmitClients", "ends the wait")
+	followed.Cured(readyCondition(s.waitForReady()).Reason)
+
+	wakeAfterLongOutage(func() {
+		s.server.reconfigure(withStoreDown(false))
+		s.runKubectl("patch", "secret", s.server.secretName(), "-p", `{"stringData": {"`+secretAccessKey+`": "wrong"}}`)
+	})
+	s.waitForReady()
+	s.waitForEvent("AdmitClients", "The store refuses to answer")
+	keys.verify()
 }

@@ -474,6 +474,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: memberImage
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.MemberImageRecord
+    - name: migratedVolumes
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.MigratedVolume
+          elementRelationship: atomic
     - name: move
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.MoveRecord
@@ -1376,12 +1382,24 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: clusterID
       type:
         scalar: string
+    - name: ended
+      type:
+        scalar: boolean
+    - name: id
+      type:
+        scalar: string
     - name: message
       type:
         scalar: string
     - name: revision
       type:
         scalar: numeric
+    - name: uncheckedVolumes
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.MemberVolume
+          elementRelationship: atomic
 - name: com.github.quorate.quorate.api.v1alpha1.IngressMode
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.InputHashes
@@ -1569,6 +1587,15 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: version
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.MemberVolume
+  map:
+    fields:
+    - name: member
+      type:
+        scalar: string
+    - name: volume
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.Metadata
   map:
     fields:
@@ -1582,6 +1609,21 @@ var schemaYAML = typed.YAMLObject(`types:
         map:
           elementType:
             scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.MigratedVolume
+  map:
+    fields:
+    - name: handle
+      type:
+        scalar: string
+    - name: member
+      type:
+        scalar: string
+    - name: memberID
+      type:
+        scalar: string
+    - name: volume
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.MovePhase
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.MoveRecord

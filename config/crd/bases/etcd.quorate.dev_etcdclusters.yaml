@@ -4024,6 +4024,15 @@ spec:
                     description: The ID of the cluster at that time.
                     maxLength: 32
                     type: string
+                  ended:
+                    description: Whether this hibernation has ended.
+                    type: boolean
+                  id:
+                    description: |-
+                      Identifies this hibernation. To declare that the volumes were copied after it, set the annotation
+                      etcd.quorate.dev/volumes-migrated to this value.
+                    maxLength: 64
+                    type: string
                   message:
                     description: Where the archive ends, and what it may lack. It
                       is set together with `archive`.
@@ -4039,6 +4048,28 @@ spec:
                     x-kubernetes-validations:
                     - message: must be an integer
                       rule: type(self) == int
+                  uncheckedVolumes:
+                    description: |-
+                      The volumes with which the cluster has woken, until each is known to be an original or to lack the
+                      last revision. Only these can be declared as migrated.
+                    items:
+                      description: MemberVolume names the PersistentVolume of a member.
+                      properties:
+                        member:
+                          description: The member's name.
+                          maxLength: 63
+                          type: string
+                        volume:
+                          description: The name of the PersistentVolume. Not set while
+                            the member has none.
+                          maxLength: 253
+                          type: string
+                      required:
+                      - member
+                      type: object
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
                 required:
                 - clusterID
                 - revision
@@ -4596,6 +4627,28 @@ spec:
                     - name
                     - version
                     type: object
+                  migratedVolumes:
+                    items:
+                      properties:
+                        handle:
+                          maxLength: 4096
+                          type: string
+                        member:
+                          maxLength: 63
+                          type: string
+                        memberID:
+                          maxLength: 32
+                          type: string
+                        volume:
+                          maxLength: 253
+                          type: string
+                      required:
+                      - member
+                      - memberID
+                      type: object
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
                   move:
                     properties:
                       copyMillis:

@@ -36,7 +36,7 @@ const (
 var States = []State{NoQuorum, NoMargin, Unknown, Stalled, NotReady, Ready, Hibernated}
 
 // plannedOutages are the reasons for which a cluster is expected to have no quorum.
-var plannedOutages = []reason.Reason{reason.Forming, reason.Hibernating, reason.Hibernated, reason.Waking}
+var plannedOutages = []reason.Reason{reason.Forming, reason.Hibernating, reason.Hibernated, reason.Waking, reason.CheckingColdStart}
 
 // StateOf returns the most urgent state that applies to a cluster.
 func StateOf(c *v1alpha1.EtcdCluster) State {

@@ -1,7 +1,6 @@
 package memberapi
 
 import (
-	"strings"
 	"time"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -53,24 +52,6 @@ type VolumeIdentity struct {
 	Name string `json:"name"`
 	// Handle locates the storage. It is empty if it is unknown. Only the operator interprets it.
 	Handle string `json:"handle,omitempty"`
-}
-
-// CSIHandlePrefix begins a VolumeIdentity.Handle that is unique without the name. The same path can be on several nodes.
-const CSIHandlePrefix = "csi:"
-
-// Differs reports whether the two identities are known to belong to different storage.
-func (v VolumeIdentity) Differs(other VolumeIdentity) bool {
-	hasHandles := v.Handle != "" && other.Handle != ""
-	switch {
-	case v.Name == "" || other.Name == "":
-		return false
-	case hasHandles && v.Handle != other.Handle:
-		return true
-	case hasHandles && strings.HasPrefix(v.Handle, CSIHandlePrefix):
-		return false
-	default:
-		return v.Name != other.Name
-	}
 }
 
 // FindingKind says why data cannot be served as it is.

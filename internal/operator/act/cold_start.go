@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberclient"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -16,6 +17,19 @@ func (a *Actor) recordIdentity(ctx context.Context, s *Scope, step action.Record
 
 func (a *Actor) recordFinding(ctx context.Context, s *Scope, step action.RecordFinding) error {
 	return a.writeProvenance(ctx, s, step.Writes)
+}
+
+// recordMigration writes status.record.migratedVolumes, which has one entry for each name.
+func (a *Actor) recordMigration(ctx context.Context, s *Scope, step action.RecordMigration) error {
+	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
+		record := &status.Record
+		for _, v := range step.Volumes {
+			others := slices.DeleteFunc(record.MigratedVolumes, func(old v1alpha1.MigratedVolume) bool { return old.Member == string(v.Member) })
+			record.MigratedVolumes = append(others, v1alpha1.MigratedVolume{
+				Member: string(v.Member), MemberID: v.MemberID.String(), Volume: v.Identity.Name, Handle: v.Identity.Handle,
+			})
+		}
+	})
 }
 
 // writeProvenance sends each write to its agent, which rejects it if the volume has changed since the observation.

@@ -43,6 +43,7 @@ var handlers = []actionHandler{
 
 	// action/cold_start.go
 	handler((*Actor).recordIdentity),
+	handler((*Actor).recordMigration),
 	handler((*Actor).recordFinding),
 	handler((*Actor).allowStart),
 	handler((*Actor).admitClients),

@@ -63,14 +63,17 @@ var readContainers = []string{
 }
 
 // shrinkJob keeps the PVC of the store, and the readContainers. After a failure, it keeps all volumes and containers, from which the advice is built.
+// The Job of a cold start always keeps them, because it also explains the failure of the Job before it.
 func shrinkJob(job *batchv1.Job) {
 	spec := job.Spec.Template.Spec
 	hasFailed := job.Status.Failed > 0 || slices.ContainsFunc(job.Status.Conditions, func(c batchv1.JobCondition) bool { return c.Type == batchv1.JobFailed })
+	needsAdvice := hasFailed || job.Labels[resource.LabelWitnessFor] != ""
+
 	job.Spec.Selector = nil
 	job.Spec.Template = corev1.PodTemplateSpec{Spec: corev1.PodSpec{
-		Volumes: slices.DeleteFunc(spec.Volumes, func(v corev1.Volume) bool { return !hasFailed && v.PersistentVolumeClaim == nil }),
+		Volumes: slices.DeleteFunc(spec.Volumes, func(v corev1.Volume) bool { return !needsAdvice && v.PersistentVolumeClaim == nil }),
 		Containers: slices.DeleteFunc(spec.Containers, func(c corev1.Container) bool {
-			return !hasFailed && !slices.Contains(readContainers, c.Name)
+			return !needsAdvice && !slices.Contains(readContainers, c.Name)
 		}),
 	}}
 }

@@ -219,6 +219,8 @@ func buildDesired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 		StorageClass:     ptr.Deref(c.Spec.Storage.StorageClassName, ""),
 		ClasslessVolumes: ptr.Equal(c.Spec.Storage.StorageClassName, new("")),
 	}
+	d.NewHibernationID, d.MigratedAfter = newHibernationID(c), strings.TrimSpace(c.Annotations[v1alpha1.AnnotationVolumesMigrated])
+	d.AdmittedStart = strings.TrimSpace(c.Annotations[v1alpha1.AnnotationAdmitClients])
 	d.OptionalClientCerts = c.Spec.TLS.ClientCertificates == v1alpha1.ClientCertificatesOptional
 	if c.Spec.TLS.Plaintext != v1alpha1.PlaintextNever {
 		d.Plaintext = memberapi.Plaintext(c.Spec.TLS.Plaintext)

@@ -34,7 +34,7 @@ func (o *Observer) observePVCs(ctx context.Context, c *v1alpha1.EtcdCluster, res
 		}
 		m.PVC = summary
 	}
-	if err := o.observeVolumeIdentities(ctx, res); err != nil {
+	if err := o.observeVolumeIdentities(ctx, c, res); err != nil {
 		return err
 	}
 	return o.observeExpandability(ctx, res)

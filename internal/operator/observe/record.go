@@ -41,12 +41,7 @@ func readRecord(c *v1alpha1.EtcdCluster) state.Record {
 			LastRevision: restore.LastRevision, ChosenSurvivor: parseMemberID(restore.Survivor), Completed: restore.CompletionTime != nil,
 		}
 	}
-	if h := c.Status.Hibernation; h != nil {
-		r.Hibernation = state.Hibernation{
-			ClusterID: parseClusterID(h.ClusterID), Revision: h.Revision,
-			Archive: state.ArchiveEnd{IsComplete: h.Archive == v1alpha1.ArchiveComplete, Revision: h.ArchivedRevision, Message: h.Message},
-		}
-	}
+	r.Hibernation = readHibernation(c)
 	if j := c.Status.Record.Joining; j != nil {
 		r.JoiningLearner = &state.JoiningLearner{ID: parseMemberID(j.ID), Name: etcd.MemberName(j.Name), VolumeID: j.VolumeID}
 	}

@@ -55,8 +55,12 @@ func (o *Observer) observeOwnStore(ctx context.Context, c *v1alpha1.EtcdCluster,
 		if isOfOriginal, err := o.isStoreOfOriginal(ctx, c, use.Store); err != nil {
 			return err
 		} else if !isOfOriginal {
-			res.Desired.HasStore, res.ownStore = true, use
-			break
+			res.Desired.HasStore, res.Desired.StoreDir, res.ownStore = true, c.Namespace+"/"+c.Name, use
+
+			store := &v1alpha1.EtcdBackupStore{}
+			_, err := GetIfExists(ctx, o.CacheReader(), v1alpha1.KindEtcdBackupStore, c.Namespace, use.Store, store)
+			res.Desired.StoreDemandsSignature = store.Spec.RequiresSignature()
+			return err
 		}
 	}
 	return nil
@@ -197,6 +201,7 @@ func (o *Observer) observeUnansweredJob(ctx context.Context, store string, last 
 			why = reason.PodNotStarting
 		}
 		check.Problem = newStoreProblem(why, fmt.Sprintf("EtcdBackupStore %q has not answered: %s", store, failure.Message), fixes...)
+		check.IsDenied = failure.Reason == backupformat.BadCredentials || failure.Reason == backupformat.AccessDenied
 	}
 
 	next.Attempt.FirstAsked, next.Attempt.LastFailure = last.FirstAsked, failure
@@ -216,17 +221,23 @@ func retryInterval(last resource.WitnessAttempt, keepsClientsOut bool) time.Dura
 	return min(max(age, minRetryInterval), maxRetryInterval)
 }
 
-// toStoreAnswer converts the result of a Job. It drops a successor's name unless that is valid, because messages and volumes repeat it.
 func toStoreAnswer(t backupformat.Testimony) *state.StoreAnswer {
-	answer := &state.StoreAnswer{Revision: t.Revision}
-	s := t.Successor
-	if s == nil {
-		return answer
-	}
-
-	answer.Successor = memberapi.Successor{Timeline: s.Timeline, BeganUnix: max(0, s.Began.Unix()), ForkRevision: s.ForkRevision}
-	if !slices.ContainsFunc([]string{s.Namespace, s.Cluster}, func(name string) bool { return validation.IsDNS1123Label(name) != nil }) {
-		answer.Successor.Cluster = s.Namespace + "/" + s.Cluster
+	answer := &state.StoreAnswer{Revision: t.Revision, Successor: toSuccessor(t.Successor), Unproven: toSuccessor(t.Unproven)}
+	if t.Successor != nil {
+		answer.SuccessorWrites = t.Successor.Writes
 	}
 	return answer
+}
+
+// toSuccessor returns zero for nil. It drops the successor's name unless that is valid, because messages and volumes repeat it.
+func toSuccessor(s *backupformat.Successor) memberapi.Successor {
+	if s == nil {
+		return memberapi.Successor{}
+	}
+
+	successor := memberapi.Successor{Timeline: s.Timeline, BeganUnix: max(0, s.Began.Unix()), ForkRevision: s.ForkRevision}
+	if !slices.ContainsFunc([]string{s.Namespace, s.Cluster}, func(name string) bool { return validation.IsDNS1123Label(name) != nil }) {
+		successor.Cluster = s.Namespace + "/" + s.Cluster
+	}
+	return successor
 }

@@ -63,6 +63,8 @@ var effects = []struct {
 
 	{annotation + `(operator|approve)=(\S+)`, "cluster $1=$2", nil},
 	{annotation + `exclude=(\S+)`, "store exclude=$1", nil},
+	{annotation + `volumes-migrated=(\S+)`, "volumes declared=$1", nil},
+	{annotation + `admit-clients=(\S+)`, "volumes admitted=$1", nil},
 	{annotation + `start-empty=(\S+)`, "origin consent=$1", nil},
 	{annotation + `replace-`, "cluster replace=0", nil},
 	{annotation + `rotate-ca=\$\(date \+%s\)`, "rotation name=now", nil},
@@ -91,7 +93,7 @@ var effects = []struct {
 	{`quorate wake demo`, "cluster hibernated=false", nil},
 	{`quorate replace demo (\S+)`, "cluster replace=$2", findMemberID},
 	{`quorate backup demo --without-quorum`, "restore runningBackup=manual", nil},
-	{`quorate restore demo(?: --(?:backup|revision) \S+)?`, "restore name=back", nil},
+	{`quorate restore demo(?: --(?:backup|revision|from) \S+)?`, "restore name=back", nil},
 	{`quorate restore demo --survivor(?: --lost-member=(\S+))?`, "restore survivor lost=$1", nil},
 	{`quorate import (.+) --undo`, "move away=false", findMove},
 	{`quorate import (.+)`, "move stopped", findMove},

@@ -30,6 +30,7 @@ var notes = []func(*state.Cluster, decision.Decision) decision.Note{
 	pendingRestoreNote,
 	recovery.NetworkNote,
 	coldstart.FindingNote,
+	coldstart.MigrationNote,
 	coldstart.UncheckedNote,
 	membership.RewindNote,
 	rollout.ImageVersionNote,

@@ -46,6 +46,8 @@ var preconditionRules = []rule{
 	{"recordChosenPatch", rollout.RecordChosenPatch},
 	// Accept, refuse or end a request to defragment or to move leadership. This only writes the status.
 	{"trackRequest", maintenance.TrackRequest},
+	// Accept the copies that the user has declared as a migration, before the next rule takes them for older data.
+	{"recordMigration", coldstart.RecordMigration},
 	// Write onto the volumes that they are copies, or lack the newest data. Unless the cluster serves, that stops etcd.
 	{"recordFinding", coldstart.RecordFinding},
 	// Let etcd start on original volumes, and keep copies from voting. A paused cluster restarts too.

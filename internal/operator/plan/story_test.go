@@ -8,6 +8,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/message"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -29,6 +30,7 @@ import (
 //	run [until=Action]        decide and act until no action is left, or stop before
 //	                          the named action
 //	do                        perform the next action
+//	late                      decide before the input lines apply, and act afterwards
 //	partly members=(demo-0)   perform the next action for these members only, like an
 //	                          operator that crashes halfway
 //	show                      print the record and the volumes
@@ -46,6 +48,10 @@ func TestStories(t *testing.T) {
 			if d.Cmd == "new" {
 				s = newStory(t, d)
 			}
+			var early decision.Decision
+			if d.Cmd == "late" {
+				early = s.decide()
+			}
 			s.applyInput(d)
 			switch d.Cmd {
 			case "new":
@@ -58,6 +64,10 @@ func TestStories(t *testing.T) {
 			case "do":
 				s.Do(s.decide().Action)
 				return ""
+			case "late":
+				s.Do(early.Action)
+				s.Settle()
+				return formatDecision(early) + "(decided before the input)\n"
 			case "partly":
 				next := s.decide()
 				s.Do(next.Action, membersArg(t, d)...)
@@ -214,6 +224,9 @@ func formatDecision(d decision.Decision) string {
 	head := fmt.Sprintf("%s %s/%s", d.Outcome, d.Rule, d.Reason)
 	if d.Action != nil {
 		head += ": " + action.Describe(d.Action).String()
+	}
+	if d.IsWarning && d.Reason == reason.CheckingColdStart { // Only these actions are a Warning in some stories, and not in others.
+		head += " (Warning)"
 	}
 	return head + "\n    " + cure.Format(d.Message) + "\n"
 }

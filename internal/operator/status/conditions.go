@@ -144,6 +144,9 @@ func quorumAvailableCondition(v View) metav1.Condition {
 // before their pods are ready, so the read does not show that a quorum is healthy.
 func (v View) describeQuorum() (_ metav1.ConditionStatus, conditionReason, text string) {
 	healthy, voters := countVoters(v)
+	if healthy == 0 && v.Observation.IsCold() { // Only the reason QuorumLost counts towards spec.quorumLoss.after.
+		return metav1.ConditionFalse, string(reason.CheckingColdStart), "etcd has a leader, but serves no client until its data is checked."
+	}
 	if !etcd.HasQuorum(healthy, voters) {
 		return metav1.ConditionTrue, string(reason.MemberNotReady),
 			fmt.Sprintf("etcd answers the operator, but %d of %d voters are not ready for clients.", voters-healthy, voters)

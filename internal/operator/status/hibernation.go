@@ -11,7 +11,13 @@ func buildHibernationStatus(h state.Hibernation) *v1alpha1.HibernationStatus {
 		return nil
 	}
 
-	s := &v1alpha1.HibernationStatus{ClusterID: h.ClusterID.String(), Revision: h.Revision, ArchivedRevision: h.Archive.Revision, Message: h.Archive.Message}
+	s := &v1alpha1.HibernationStatus{
+		ID: h.ID, Ended: h.HasEnded, ClusterID: h.ClusterID.String(), Revision: h.Revision, ArchivedRevision: h.Archive.Revision, Message: h.Archive.Message,
+	}
+	for _, v := range h.UncheckedVolumes {
+		s.UncheckedVolumes = append(s.UncheckedVolumes, v1alpha1.MemberVolume{Member: string(v.Member), Volume: v.Volume})
+	}
+
 	switch {
 	case h.Archive.IsComplete:
 		s.Archive = v1alpha1.ArchiveComplete

@@ -47,6 +47,8 @@ type ClusterRecordApplyConfiguration struct {
 	// Set unless the data is known to be the newest: `Pending` while a cold start keeps clients out, `StoreSilent` until the
 	// store has answered, and `Failed` after a finding. Retention waits for it to end, and `Failed` pauses all schedules.
 	DataCheck *apiv1alpha1.DataCheck `json:"dataCheck,omitempty"`
+	// The volumes that were accepted after a migration. Any other volume of these members is a copy.
+	MigratedVolumes []MigratedVolumeApplyConfiguration `json:"migratedVolumes,omitempty"`
 	// The alarm with which a move has stopped the cluster's writes. It stays while no member runs.
 	Fence *string `json:"fence,omitempty"`
 	// The move to this cluster. It is set together with `status.move`.
@@ -184,6 +186,19 @@ func (b *ClusterRecordApplyConfiguration) WithRewind(value *RewindApplyConfigura
 // If called multiple times, the DataCheck field is set to the value of the last call.
 func (b *ClusterRecordApplyConfiguration) WithDataCheck(value apiv1alpha1.DataCheck) *ClusterRecordApplyConfiguration {
 	b.DataCheck = &value
+	return b
+}
+
+// WithMigratedVolumes adds the given value to the MigratedVolumes field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the MigratedVolumes field.
+func (b *ClusterRecordApplyConfiguration) WithMigratedVolumes(values ...*MigratedVolumeApplyConfiguration) *ClusterRecordApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithMigratedVolumes")
+		}
+		b.MigratedVolumes = append(b.MigratedVolumes, *values[i])
+	}
 	return b
 }
 

@@ -11,6 +11,14 @@ import (
 //
 // HibernationStatus describes the state in which the members were last stopped for `spec.hibernated`.
 type HibernationStatusApplyConfiguration struct {
+	// Identifies this hibernation. To declare that the volumes were copied after it, set the annotation
+	// etcd.quorate.dev/volumes-migrated to this value.
+	ID *string `json:"id,omitempty"`
+	// Whether this hibernation has ended.
+	Ended *bool `json:"ended,omitempty"`
+	// The volumes with which the cluster has woken, until each is known to be an original or to lack the
+	// last revision. Only these can be declared as migrated.
+	UncheckedVolumes []MemberVolumeApplyConfiguration `json:"uncheckedVolumes,omitempty"`
 	// The ID of the cluster at that time.
 	ClusterID *string `json:"clusterID,omitempty"`
 	// The last revision: the highest one that a member has reported before it stopped.
@@ -29,6 +37,35 @@ type HibernationStatusApplyConfiguration struct {
 // apply.
 func HibernationStatus() *HibernationStatusApplyConfiguration {
 	return &HibernationStatusApplyConfiguration{}
+}
+
+// WithID sets the ID field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ID field is set to the value of the last call.
+func (b *HibernationStatusApplyConfiguration) WithID(value string) *HibernationStatusApplyConfiguration {
+	b.ID = &value
+	return b
+}
+
+// WithEnded sets the Ended field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Ended field is set to the value of the last call.
+func (b *HibernationStatusApplyConfiguration) WithEnded(value bool) *HibernationStatusApplyConfiguration {
+	b.Ended = &value
+	return b
+}
+
+// WithUncheckedVolumes adds the given value to the UncheckedVolumes field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the UncheckedVolumes field.
+func (b *HibernationStatusApplyConfiguration) WithUncheckedVolumes(values ...*MemberVolumeApplyConfiguration) *HibernationStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithUncheckedVolumes")
+		}
+		b.UncheckedVolumes = append(b.UncheckedVolumes, *values[i])
+	}
+	return b
 }
 
 // WithClusterID sets the ClusterID field in the declarative configuration to the given value

@@ -68,3 +68,11 @@ func (a AdmitClients) describe() Description {
 	}
 	return Description{Name: "AdmitClients", Target: target, Members: a.Members}
 }
+
+// RecordMigration accepts copies as the original volumes of their members, in the status. Their predecessors are copies from then on.
+type RecordMigration struct{ Volumes []state.MigratedVolume }
+
+func (a RecordMigration) describe() Description {
+	members := list.Map(a.Volumes, func(v state.MigratedVolume) etcd.MemberName { return v.Member })
+	return Description{Name: "RecordMigration", Target: list.Join(members), Members: members}
+}

@@ -22,8 +22,9 @@ func RecordFinding(c *state.Cluster) *decision.Decision {
 		return nil // The timeline is about to end.
 	}
 
-	finding := c.JudgeData()
-	if request := c.RestoreRequest; request != nil && request.FromSurvivor && !c.IsRestoreCompleted(request) && c.HasQuorum() {
+	finding, request := c.JudgeData(), c.RestoreRequest
+	isRequested := request != nil && request.FromSurvivor && !c.IsRestoreCompleted(request) && c.HasQuorum()
+	if isRequested {
 		finding = stopForRecovery(c, finding)
 	}
 	if finding == nil {
@@ -42,7 +43,20 @@ func RecordFinding(c *state.Cluster) *decision.Decision {
 		return *own != *finding && !isHeldBesideServing
 	})
 	reasonCode, cause := describeFinding(c, finding)
-	return writeFinding(outdated, finding, reasonCode, cause)
+	d := writeFinding(outdated, finding, reasonCode, cause)
+	if d != nil && finding.Holds() && !isRequested {
+		d.Action = onlyBehindClosedGates(c, d.Action.(action.RecordFinding))
+	}
+	return d
+}
+
+// onlyBehindClosedGates makes the agents reject a finding if a gate has opened by itself since the observation.
+func onlyBehindClosedGates(c *state.Cluster, a action.RecordFinding) action.RecordFinding {
+	closedGates := list.Map(list.Filter(c.MembersOfTimeline(), state.Member.AwaitsOperator), state.AuthorizedMemberID)
+	for i := range a.Writes {
+		a.Writes[i].Request.ClosedGates = closedGates
+	}
+	return a
 }
 
 // stopForRecovery returns the finding that stops all members, because the user has chosen to keep their data as a new timeline.
@@ -63,22 +77,29 @@ func clearFindings(c *state.Cluster) *decision.Decision {
 	members := c.MembersOfTimeline()
 
 	if copies := list.Filter(members, func(m state.Member) bool { return m.IsCopy() && !m.Provenance().Holds() }); len(copies) > 0 && c.CanSpareCopies() {
+		if slices.ContainsFunc(copies, c.MayBeMigrated) {
+			return holdCopies(copies, reason.CheckingColdStart, "Keeping its etcd from running.")
+		}
 		return holdCopies(copies, reason.ReplacingMember, "Keeping its etcd from running, and replacing it from the other members.")
 	}
 
 	released := list.Filter(members, func(m state.Member) bool {
 		own := m.Provenance().Finding
 		isHeldAsCopy := own != nil && own.Alone && own.Kind == memberapi.FindingCopied
-		isOriginal := m.PVC != nil && m.PVC.Volume == m.Provenance().Identity // It has come back while the finding was on its way.
-		return own != nil && !own.Alone || isHeldAsCopy && (isOriginal || c.CopiesPrevail())
+		// An original is held as a copy if it has come back while the finding was on its way, or is migrated.
+		return own != nil && !own.Alone || isHeldAsCopy && (m.IsOriginal() || c.CopiesPrevail())
 	})
 	if len(released) == 0 {
 		return nil
 	}
 
-	// A member that was held on older data has entries that conflict with those of the volumes that have come back.
+	// A member that was held on older data has entries that conflict with those of the volumes that have come back. After a
+	// migration, none has come back.
 	isOutdated := func(m state.Member) bool {
 		own := m.Provenance().Finding
+		if isOnlyCopied(own) && c.IsMigrationComplete() && m.Revision() >= c.HighestRevision() {
+			return false
+		}
 		return own.Holds() && !own.Alone && (own.Kind == memberapi.FindingCopied || own.Kind == memberapi.FindingBehind)
 	}
 	if outdated := list.Filter(released, isOutdated); len(outdated) > 0 {
@@ -88,6 +109,11 @@ func clearFindings(c *state.Cluster) *decision.Decision {
 	}
 	return writeFinding(released, nil, reason.CheckingColdStart, fmt.Sprintf(
 		"The cause for which the data of %s was held back is gone. Checking the data again.", joinNames(released)))
+}
+
+// isOnlyCopied reports whether a finding, which may be nil, says no more than that the volumes are copies.
+func isOnlyCopied(finding *memberapi.Finding) bool {
+	return finding != nil && finding.Kind == memberapi.FindingCopied
 }
 
 // holdCopies keeps copies from voting, because they have forgotten what they acknowledged. effect is a sentence.
@@ -120,41 +146,6 @@ func writeFinding(members []state.Member, finding *memberapi.Finding, reasonCode
 		return m.ChangeProvenance(func(p *memberapi.Provenance) { p.Finding = finding })
 	})
 	return decision.Act(action.RecordFinding{Writes: writes}, reasonCode, cause)
-}
-
-// AdmitClients opens the members' gates if the check has found nothing, or if the cluster serves already. It ends the check
-// once the store has answered. While the store is silent, the agents open their gates by themselves after a wait.
-func AdmitClients(c *state.Cluster) *decision.Decision {
-	finding := c.Finding()
-	isFit := !finding.Holds() && !c.JudgeData().Holds() // During a restore, RecordFinding does not write what it finds.
-	hasPassed := c.HasCheckedQuorum() && isFit && (!c.AwaitsStore() || c.IsPlannedRestart())
-	if !hasPassed && !c.IsServing() {
-		return nil
-	}
-
-	// With a late finding the question stays open, so that the store is asked again after an exclusion.
-	isChecked := !c.AwaitsStore() && (finding == nil || c.StoreQuestion() == nil)
-	members := list.Filter(c.MembersOfTimeline(), func(m state.Member) bool {
-		return m.IsRunning() && m.ColdStart() != nil && (m.AwaitsCheck() || isChecked)
-	})
-	if len(members) == 0 {
-		return nil
-	}
-
-	requests := list.Map(members, func(m state.Member) memberapi.AdmitRequest {
-		return memberapi.AdmitRequest{ClusterID: c.Record.ClusterID, StartID: m.ColdStart().ID, Checked: isChecked}
-	})
-	cause := "No newer data is known. Admitting clients to %s."
-	switch {
-	case !slices.ContainsFunc(members, state.Member.AwaitsCheck):
-		cause = "The check is complete for %s, which had begun to serve without it."
-	case c.IsServing():
-		cause = "The cluster serves already. Admitting clients to %s too."
-	case !isChecked:
-		cause = "Quorate itself has restarted %s. Admitting clients without waiting for the store."
-	}
-	admit := action.AdmitClients{Members: state.MemberNames(members), Requests: requests}
-	return decision.Act(admit, reason.CheckingColdStart, fmt.Sprintf(cause, joinNames(members)))
 }
 
 // RecordIdentity writes onto each volume which PersistentVolume it is, so that a copy can be told from it later. It also tells

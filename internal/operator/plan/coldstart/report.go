@@ -1,14 +1,10 @@
 package coldstart
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/advice"
-	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/decision"
 	"github.com/quorate/quorate/internal/operator/plan/list"
@@ -29,6 +25,9 @@ func ReportHeldCluster(c *state.Cluster) *decision.Decision {
 		return d.Note(describeSilentStore(c))
 	}
 
+	if c.IsMigrationOpen() { // MigrationNote says why.
+		return decision.Blocked(reason.VolumesCopied, describeCopies(c), advice.AcceptVolumes.Proven()).Note("No client is served")
+	}
 	if c.LacksRecordedStore() {
 		return decision.Blocked(reason.VolumesCopied, describeCopies(c), advice.ApplyFormerSchedule, advice.AcceptVolumes.Proven()).
 			Note("The cluster had a store, which may have newer data, and now no EtcdBackupSchedule names one. No client is served until that store has answered")
@@ -65,30 +64,6 @@ func describeSilentStore(c *state.Cluster) string {
 // findReturnedMembers returns the members of a held cluster that run, because their volumes do not have the finding.
 func findReturnedMembers(c *state.Cluster) []state.Member {
 	return list.Filter(c.MembersOfTimeline(), func(m state.Member) bool { return m.Agent.Etcd != nil && !m.Provenance().Holds() })
-}
-
-// AwaitCheck keeps all later rules from changing a cluster whose data is not checked yet.
-func AwaitCheck(c *state.Cluster) *decision.Decision {
-	if !c.IsCold() {
-		return nil
-	}
-
-	d := decision.Wait(reason.CheckingColdStart, "The cluster has started again. Quorate checks that it has the newest data before it admits clients.")
-	if unread := findSilentMembers(c); len(unread) > 0 && !c.HasCheckedQuorum() {
-		d.Note("That needs answers from a majority of the voters", state.NotReadyMessages(unread))
-	} else if c.AwaitsStore() {
-		d.Note(cmp.Or(describeSilentStore(c), "It waits for the store's answer"))
-	} else {
-		return d
-	}
-
-	if problem := c.StoreCheck.Problem; problem != nil {
-		d.Advise(problem.Advice...)
-	}
-	if c.HasStore {
-		return d.Note("The members serve without the check after 30 seconds, or after three minutes if they were down for more than five")
-	}
-	return d.Note("The members serve without the check after 30 seconds")
 }
 
 // ReportLateFinding reports a finding about a cluster that serves. It comes after the repairs, so that the cluster keeps serving.
@@ -149,43 +124,6 @@ func isSettled(c *state.Cluster) bool {
 
 func findSilentMembers(c *state.Cluster) []state.Member {
 	return list.Filter(c.ExpectedMembers(), func(m state.Member) bool { return m.Agent == nil })
-}
-
-// findHolders returns the members that have the writes which a finding misses.
-func findHolders(c *state.Cluster, finding *memberapi.Finding) []state.Member {
-	if finding.Kind != memberapi.FindingBehind || finding.HasServed() {
-		return nil
-	}
-	return list.Filter(c.Members, func(m state.Member) bool { return c.HasClusterData(m) && m.Revision() >= finding.NewestRevision })
-}
-
-// listChoices returns the ways to end a finding. The one that keeps the most data comes first.
-func listChoices(c *state.Cluster, finding *memberapi.Finding) []advice.Advice {
-	restore := advice.RestoreNewest.If(c.HasStore)
-	switch {
-	case finding.Kind == memberapi.FindingCopied:
-		return []advice.Advice{advice.AcceptVolumes}
-	case finding.Kind == memberapi.FindingRetained:
-		return listDataChoices(c)
-	case finding.Kind == memberapi.FindingSuperseded && finding.Witness == memberapi.WitnessStore:
-		excluded := list.Map(append(slices.Clone(c.ExcludedTimelines), finding.Successor.Timeline), etcd.ClusterID.String)
-		if c.ExcludesByAnnotation {
-			return []advice.Advice{restore, advice.ExcludeSuccessorByAnnotation.With("timelines", strings.Join(excluded, ", "))}
-		}
-		return []advice.Advice{restore, advice.ExcludeSuccessor.With("exclude", list.Join(excluded))}
-	case len(findHolders(c, finding)) > 0:
-		hasComeBack := finding.Witness != memberapi.WitnessMember // More volumes may follow, and then the cluster keeps its ID.
-		return []advice.Advice{advice.ReturnVolume.If(hasComeBack), advice.KeepMostCompleteLog}
-	case finding.Witness == memberapi.WitnessStore && !finding.HasServed():
-		return []advice.Advice{advice.RestoreMissingWrites.If(c.HasStore), advice.AcceptVolumes}
-	case finding.Witness == memberapi.WitnessStore:
-		return []advice.Advice{restore, advice.AcceptVolumes}
-	case finding.Kind == memberapi.FindingSuperseded:
-		return []advice.Advice{advice.ReturnVolume, restore, advice.AcceptVolumes}
-	default:
-		storeIsAhead := c.StoreCheck.Answer == nil || c.StoreCheck.Answer.Revision > finding.Revision
-		return []advice.Advice{advice.ReturnVolume, restore.If(storeIsAhead), advice.AcceptVolumes}
-	}
 }
 
 // DescribeFinding returns whole sentences with the evidence for the cluster's finding, or "" if it has none.
@@ -267,7 +205,18 @@ func describeSuccessor(c *state.Cluster, finding *memberapi.Finding) string {
 		text += ". It writes to the store as " + successor.Cluster + ", as after a failover or a move"
 	}
 
-	switch text += ". These volumes lack its writes."; {
+	text += ". These volumes lack its writes"
+	if writes := countSuccessorWrites(finding); writes > 0 {
+		text += fmt.Sprintf(", of which the store has %d", writes)
+	}
+	if finding.Witness == memberapi.WitnessStore && !c.StoreDemandsSignature {
+		text += ". The evidence is unsigned, so whoever may write to this cluster's directory in the store could have made it"
+	}
+	if successor.BeganUnix > 0 && c.ServedAfter(successor.BeganUnix) {
+		text += ". This cluster still served after that timeline had begun"
+	}
+
+	switch text += "."; {
 	case successor.ForkRevision == 0 || finding.Revision == 0:
 		return text
 	case successor.ForkRevision < finding.Revision:

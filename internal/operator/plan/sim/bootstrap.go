@@ -168,7 +168,7 @@ func (s *State) discardBootstrap(o operation, n *node) {
 }
 
 func (n *node) wipeVolume() {
-	n.data = volumeData{}
+	n.data, n.writesAtStop = volumeData{}, 0
 	n.contents, n.authorizedID, n.token, n.initialMember, n.confirmed = dataNone, 0, 0, false, false
 	n.marks, n.superseded = 0, false
 	n.halted, n.isSurvivor, n.hasWrongKeys, n.hashes = false, false, false, [comparisonSlots]hashResult{}

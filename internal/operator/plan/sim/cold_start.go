@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -21,12 +22,15 @@ type coldStart struct {
 	termEnds                   [8]uint8
 	// snapshot and originals are the volumes that no pod uses.
 	snapshot, originals [3]storedVolume
+	// lastPV has the highest node.pv that each ordinal has had after a migration, so that no later copy gets the same.
+	lastPV [3]uint8
 	// wasRestored is true once a volume has gone back, and wasReverted if one has done so without a trace in its identity.
 	wasRestored, wasReverted bool
 	// mayCopiesVote is true once the originals have been no quorum, or a copy has started without the operator.
 	mayCopiesVote bool
 	exemption     exemption
 	witnesses     witnesses
+	migration     migration
 }
 
 // volumeData is the part of a volume's state that only a cold start needs.
@@ -57,6 +61,9 @@ type gate struct {
 	leaderHasWaited bool
 }
 
+// gateDeadlineUnix is what every gate reports. The model has no clock.
+const gateDeadlineUnix = 1767398400
+
 type gateState uint8
 
 const (
@@ -67,9 +74,10 @@ const (
 
 func (g gate) isOpen() bool { return g.state != gateClosed }
 
-// isCopy reports whether the volume is another one than its provenance names.
+// isCopy reports whether the volume is another one than the status or its provenance names.
 func (n *node) isCopy() bool {
-	return n.data.provenance.identity != 0 && n.data.provenance.identity != n.pv+1
+	original := cmp.Or(n.migratedPV(), n.data.provenance.identity)
+	return original != 0 && original != n.pv+1
 }
 
 // couldVoteAsCopy reports whether an agent waits before it starts etcd, as boot.Decide does.
@@ -94,6 +102,9 @@ func (s *State) normalizeColdStart() {
 		case !n.isAgentUp() || n.halted || n.isHeld():
 			n.gate = gate{state: gateClosed, isStartPending: s.couldVoteAsCopy(n)}
 			s.forgetStart(i)
+			if c.migration.hasWoken || s.scope == scopeStory { // Nothing else reads it.
+				n.writesAtStop = n.data.writes + 1
+			}
 		case n.gate.isOpen() || !s.hasLeader() || !n.isUp():
 		default:
 			if n.gate.confirmed == 0 && n.joined && s.hasLeadersLog(n) {
@@ -201,7 +212,9 @@ func (s *State) withColdStartArgs(o operation, a action.Action) operation {
 	case action.RecordIdentity:
 		return s.withProvenance(o, a.Writes)
 	case action.RecordFinding:
-		return s.withProvenance(o, a.Writes)
+		return s.withClosedGates(s.withProvenance(o, a.Writes), a.Writes[0].Request)
+	case action.RecordMigration:
+		return withMigratedVolumes(o, a)
 	case action.AllowStart:
 		o.members = maskOf(a.Members)
 	case action.AdmitClients:
@@ -224,6 +237,29 @@ func (s *State) withProvenance(o operation, writes []state.ProvenanceWrite) oper
 	return o
 }
 
+// withClosedGates returns o with the precondition of a finding, and with the gates that the operator can see closed.
+func (s *State) withClosedGates(o operation, request memberapi.ProvenanceRequest) operation {
+	for _, id := range request.ClosedGates {
+		o.closedGates |= 1 << refOf(id).ordinal
+	}
+
+	finding := request.Provenance.Finding
+	if !finding.Holds() || finding.Alone || s.recovery.requested {
+		return o
+	}
+	for i := range s.nodes {
+		if n := &s.nodes[i]; n.isAgentReachable() && !n.isHeld() && !n.gate.isOpen() {
+			o.judgedGates |= 1 << i
+		}
+	}
+	return o
+}
+
+// isAnyServing reports whether a voter in a bit mask of ordinals is ready.
+func (s *State) isAnyServing(mask uint8) bool {
+	return s.countVoters(func(i int, _ *node) bool { return mask&(1<<i) != 0 && s.isReady(i) }) > 0
+}
+
 // applyColdStartEffect is applyEffect for the operations of a cold start.
 func (s *State) applyColdStartEffect(o operation) operation {
 	switch o.kind {
@@ -233,6 +269,8 @@ func (s *State) applyColdStartEffect(o operation) operation {
 		s.cold.witnesses.job = storeJob{}
 	case opCreateRestore:
 		s.recovery.requested = true
+	case opRecordMigration:
+		s.recordMigration(o)
 	default:
 		return s.applyToNextMember(o)
 	}
@@ -247,7 +285,9 @@ func (s *State) callGatedAgent(o operation, i int) {
 		n.gate.isStartPending = false
 	case o.kind == opAdmitClients:
 		s.openGate(n, o.isChecked)
+	case s.isAnyServing(o.closedGates), o.closedGates&(1<<i) != 0 && n.gate.isOpen():
 	case o.provenance[i].version == n.data.provenance.version+1:
+		s.recordViolationIf(s.isAnyServing(o.judgedGates), "a finding stops a cluster that has begun to serve")
 		n.data.provenance = o.provenance[i]
 	}
 }
@@ -271,11 +311,14 @@ func (s *State) reportColdStart(i int, n *node, r *memberapi.Report) {
 		r.Etcd, r.Log, r.LocalMembers = nil, &memberapi.LogPosition{}, s.listMembers()
 	}
 	n.reportRevisions(r)
+	if n.writesAtStop != 0 {
+		r.Volume.LastStop.Revision = revisionAfter(n.writesAtStop - 1)
+	}
 
 	if e, g := r.Etcd, n.gate; e != nil && g.state != gateChecked {
 		e.Ready, e.ColdStart = e.Ready && g.isOpen(), &memberapi.ColdStart{ID: startID(i), Admitted: g.isOpen()}
 		if g.confirmed != 0 {
-			e.ColdStart.Revision = revisionAfter(g.confirmed - 1)
+			e.ColdStart.Revision, e.ColdStart.DeadlineUnix = revisionAfter(g.confirmed-1), gateDeadlineUnix
 		}
 		if g.isOpen() {
 			e.ColdStart.UnixMilli = archiveTime(g.openedAt + 1)

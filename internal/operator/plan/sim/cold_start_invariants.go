@@ -82,6 +82,10 @@ func (s *State) checkColdStartAction(a action.Action) Violation {
 		return ""
 	}
 
+	if violation := s.checkMigrationAction(a); violation != "" {
+		return violation
+	}
+
 	switch a := a.(type) {
 	case action.RecordFinding:
 		finding := a.Writes[0].Request.Provenance.Finding

@@ -60,6 +60,7 @@ func (s *State) observeWitnesses(o *state.Observation) {
 	if s.scope != scopeColdStart {
 		return
 	}
+	o.Record.Hibernation = s.observeHibernation()
 	s.memory().With(o).AddTo(o)
 
 	job, check := s.cold.witnesses.job, &o.StoreCheck
@@ -78,6 +79,7 @@ func (s *State) memory() state.History { return s.options.histories.get(s.cold.w
 // remember adds an observation to the operator's memory.
 func (s *State) remember(o *state.Observation) {
 	if s.scope == scopeColdStart {
+		s.updateUncheckedVolumes(o)
 		s.setMemory(s.memory().With(o))
 	}
 }

@@ -18,7 +18,7 @@
 //
 // In the scope of cold starts, volumes go back to a snapshot, as copies or in place (restored_volumes.go). The agents then
 // have their gate (cold_start.go), and logs count their writes (revisions.go). cold_start_invariants.go says that no revision
-// is served twice, and under which assumptions.
+// is served twice, and under which assumptions. migration.go adds the copies that are made during a hibernation.
 //
 // The planner's stories, ../testdata/*.txt, run on the same model. See Story, and Story.ApplyLine for their syntax.
 package sim

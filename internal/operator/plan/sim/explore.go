@@ -58,8 +58,8 @@ type Options struct {
 	// RestoreOnly explores only in-place restores from a backup.
 	RestoreOnly bool
 	// RestoredVolumes explores only cold starts of up to three members, whose volumes may go back to a snapshot. Changes counts
-	// the writes and the snapshots. Store gives that cluster an archive.
-	RestoredVolumes, Store bool
+	// the writes and the snapshots. Store gives that cluster an archive. Migration lets it hibernate once, and wake on copies.
+	RestoredVolumes, Store, Migration bool
 	// FromBackup makes BootstrapOnly restore a backup of a cluster that only the store remembers.
 	FromBackup bool
 	// Move makes BootstrapOnly take over the data of a running etcd.

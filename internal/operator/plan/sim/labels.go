@@ -32,6 +32,7 @@ const (
 	startedBesideQuorum label = "demo-%d finds that a quorum of its peers has all writes"
 	gateFollowed        label = "demo-%d finds that its peers serve"
 	storeAnswered       label = "the store answers"
+	migrationDeclared   label = "the migration is declared, as the condition says"
 	recoveryRequested   label = "a recovery from a survivor is requested, as the condition says"
 )
 
@@ -92,13 +93,18 @@ const (
 	volumesCopied               label = "the snapshot comes back as other volumes for %s"
 	volumesReverted             label = "the snapshot comes back in place for %s"
 	originalsReturned           label = "the original volumes come back for %s"
+	volumesMigrated             label = "the cluster hibernates, and wakes on declared copies for %s"
+	migratedUndeclared          label = "the cluster hibernates, and wakes on undeclared copies for %s"
+	snapshotDeclared            label = "the cluster hibernates, and wakes on the snapshot, which is declared as migrated, for %s"
 	startTimedOut               label = "demo-%d starts etcd without the operator"
 	gateTimedOut                label = "demo-%d does not wait for the check any longer"
 	operatorRestarted           label = "the operator restarts"
 )
 
 // labelsWithMembers have a bit mask of ordinals as their argument.
-var labelsWithMembers = []label{writeAcknowledged, membersStopped, volumesCopied, volumesReverted, originalsReturned}
+var labelsWithMembers = []label{
+	writeAcknowledged, membersStopped, volumesCopied, volumesReverted, originalsReturned, volumesMigrated, migratedUndeclared, snapshotDeclared,
+}
 
 // Changes that a user makes.
 const (

@@ -49,6 +49,9 @@ type node struct {
 	// pv distinguishes the PersistentVolume from the one that it is a copy of. data is zero unless cold starts are modeled.
 	pv   uint8
 	data volumeData
+	// migrated is what the status has accepted. writesAtStop is data.writes plus one when etcd last did not run, or zero.
+	migrated     migratedVolume
+	writesAtStop uint8
 	// volumeLost is true if the volume was local to a deleted Node.
 	volumeLost bool
 	// cordon is the state of the Node to which the volume is local.

@@ -28,7 +28,7 @@ func (s *State) desired() state.Desired {
 	return state.Desired{
 		Replicas: int(s.spec.replicas), Version: defaultVersion, Paused: s.spec.paused, Hibernated: s.spec.hibernated, FromBackup: s.isBootstrapFromBackup(),
 		Defragmentation:        state.Defragmentation{AllowedNow: s.options.Fragmentation, MinFreePercent: 50, MinFreeBytes: 1, MaxPauseSeconds: 30},
-		CompareIntervalSeconds: compareIntervalSeconds, Move: s.desiredMove(), HasStore: s.options.Store,
+		CompareIntervalSeconds: compareIntervalSeconds, Move: s.desiredMove(), HasStore: s.options.Store, MigratedAfter: s.declaredHibernation(),
 		MemberToReplace: s.spec.replace.memberID(), StorageClass: storageClasses[s.spec.class], StorageSize: int64(s.spec.size) * gib,
 	}
 }
@@ -176,7 +176,7 @@ func (s *State) observePVC(i int, n *node) *state.PVC {
 	}
 	c.ForeignVolume, c.UniqueWrites = n.markedForeign, n.markedUnique
 	if s.cold.isModeled {
-		c.Volume.Name = pvNames[i][n.pv+1]
+		c.Volume.Name, c.Migrated.Name = pvNames[i][n.pv+1], pvNames[i][n.migratedPV()]
 	}
 	if n.expanding {
 		c.PendingExpansion = "its provisioner is at work"

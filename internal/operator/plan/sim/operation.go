@@ -27,6 +27,8 @@ type operation struct {
 	onlyLearner    bool                // for opRemoveMember
 	isChecked      bool                // for opAdmitClients
 	provenance     [maxPods]provenance // for opRecordIdentity and opRecordFinding
+	closedGates    uint8               // for opRecordFinding: the request's bit mask of ordinals
+	judgedGates    uint8               // for opRecordFinding: the gates that were closed at the decision
 	fork           fork                // for opBeginBootstrap and opForceNewCluster
 	volumes        [maxPods]uint8
 	epochsToDelete [3]uint8            // for opDeleteOldVolumes: a bit mask of epochs for each ordinal
@@ -68,6 +70,7 @@ const (
 	opOpenCluster
 	opRecordIdentity
 	opRecordFinding
+	opRecordMigration
 	opAllowStart
 	opAdmitClients
 	opAskStore
@@ -102,7 +105,7 @@ var kindNames = [...]string{
 	"nothing", "Apply", "ConfirmFormed", "MarkVolumes", "ScaleStatefulSet", "RecreateStatefulSet", "ExpandVolumes", "AddLearner", "AuthorizeLearner", "Promote",
 	"MoveLeader", "RemoveMember", "DisarmCorrupt", "LeaveService", "DisconnectClients", "JoinService", "DeleteStaleClaim", "ForceDeletePod",
 	"UpdateTemplate", "RecreatePods", "RestartMember", "ValidateSpec", "Defragment", "WriteNoOp", "IssueCertificates", "RotateAuthorities", "CompareKeys",
-	"OpenCluster", "RecordIdentity", "RecordFinding", "AllowStart", "AdmitClients", "AskStore", "DeleteWitnessJob", "CreateRestore",
+	"OpenCluster", "RecordIdentity", "RecordFinding", "RecordMigration", "AllowStart", "AdmitClients", "AskStore", "DeleteWitnessJob", "CreateRestore",
 	"BeginBootstrap", "ResumeBootstrap", "FailBootstrap", "ForgetBootstrap", "RecordFormed", "AuthorizeVolumes", "DiscardBootstrap",
 	"BeginRestore", "CancelRestore", "HaltEtcd", "DeleteLostMember", "MarkUniqueWrites", "ForceNewCluster",
 	"VerifyBackup", "SendSnapshot", "SupersedeVolumes", "SwitchEpoch", "RecordEpoch", "RollBackRestore", "CompleteRestore", "DeleteOldVolumes",
@@ -215,7 +218,8 @@ func (s *State) cannotBeDelayed(o operation) bool {
 
 // isRecordWrite reports whether the operation only writes the record.
 func (o operation) isRecordWrite() bool {
-	return o.kind >= opBeginBootstrap && o.kind <= opRecordFormed || o.kind == opBeginRestore || o.kind == opCancelRestore
+	return o.kind >= opBeginBootstrap && o.kind <= opRecordFormed || o.kind == opBeginRestore || o.kind == opCancelRestore ||
+		o.kind == opRecordMigration
 }
 
 // isMultiMember reports whether the operation targets a set of members instead of one pod or PVC with a known UID.

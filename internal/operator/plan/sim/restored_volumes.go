@@ -45,14 +45,20 @@ func (s *State) takeSnapshot(mask uint8) bool {
 	return s.cold.snapshot != before
 }
 
-// restoreVolume gives ordinal i its snapshot as another PersistentVolume, and keeps the first original.
-func (s *State) restoreVolume(i int) bool {
+// restoreVolume gives ordinal i its snapshot as another PersistentVolume.
+func (s *State) restoreVolume(i int) bool { return s.mountCopy(i, s.cold.snapshot[i]) }
+
+// mountCopy gives ordinal i a volume's data on another PersistentVolume, and keeps the first original.
+func (s *State) mountCopy(i int, copied storedVolume) bool {
 	n, original := &s.nodes[i], &s.cold.originals[i]
 	if !original.exists {
 		*original = n.storeVolume()
 	}
-	copied := s.cold.snapshot[i]
-	copied.pv = max(n.pv, copied.pv) + 1
+
+	copied.pv = max(n.pv, copied.pv, s.cold.lastPV[i]) + 1
+	if s.options.Migration || s.scope == scopeStory {
+		s.cold.lastPV[i] = copied.pv
+	}
 	return s.mountVolume(i, copied)
 }
 
@@ -68,7 +74,10 @@ func (s *State) revertVolume(i int) bool {
 func (s *State) returnOriginal(i int) bool {
 	original := s.cold.originals[i]
 	s.cold.originals[i] = storedVolume{}
-	s.cold.wasReverted = s.cold.wasReverted || s.nodes[i].data.writes > original.data.writes // Nothing on an original shows that.
+
+	// Nothing on an original shows that it has missed writes. Only the status of a migration does.
+	n := &s.nodes[i]
+	s.cold.wasReverted = s.cold.wasReverted || n.data.writes > original.data.writes && n.migratedPV() == 0
 	return s.mountVolume(i, original)
 }
 
@@ -80,7 +89,7 @@ func (s *State) mountVolume(i int, v storedVolume) bool {
 	n := &s.nodes[i]
 	n.data, n.pv, n.token, n.authorizedID = v.data, v.pv, v.token, v.authorizedID
 	n.halted, n.isSurvivor, n.crashed = false, false, true
-	s.cold.wasRestored = true
+	s.cold.wasRestored, s.cold.migration.isIntact = true, false
 
 	originals := s.countVoters(func(_ int, n *node) bool { return !n.isCopy() })
 	s.cold.mayCopiesVote = s.cold.mayCopiesVote || !etcd.HasQuorum(originals, s.clusterSize())
@@ -145,6 +154,7 @@ func (s *State) addColdStartFaults(out *transitions) {
 		add(volumesCopied, (*State).restoreVolume)
 		add(volumesReverted, (*State).revertVolume)
 		add(originalsReturned, (*State).returnOriginal)
+		s.addMigrations(out, mask)
 	}
 
 	for i := range s.options.Members {
@@ -159,6 +169,8 @@ func (s *State) addColdStartFaults(out *transitions) {
 
 // addAdvisedRecovery models a user who keeps the volumes, if the condition offers that.
 func (s *State) addAdvisedRecovery(out *transitions) {
+	s.addAdvisedDeclaration(out)
+
 	hasFinding := s.anyNode(func(n *node) bool { return n.data.provenance.concernsCluster })
 	if s.scope != scopeColdStart || !hasFinding || s.recovery.requested || s.pending.kind != opNone || len(*out) > 0 {
 		return

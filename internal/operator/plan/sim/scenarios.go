@@ -48,6 +48,8 @@ func StandardScenarios() []Scenario {
 		{"forks: a survivor of three that loses its status", Options{Members: 3, Faults: 4, SurvivorOnly: true, StatusLoss: true}},
 		{"forks: a survivor of five that loses its status", Options{Members: 5, Faults: 3, SurvivorOnly: true, StatusLoss: true}},
 		{"restored volumes: one member with a store, two writes, three faults", Options{Members: 1, Faults: 3, Changes: 2, RestoredVolumes: true, Store: true}},
+		{"migration: one member, two writes, three faults", Options{Members: 1, Faults: 3, Changes: 2, RestoredVolumes: true, Migration: true}},
+		{"migration: three members, one write, one fault", Options{Members: 3, Faults: 1, Changes: 1, RestoredVolumes: true, Migration: true}},
 		{"restored volumes: three members with a store, one write, one fault", Options{Members: 3, Faults: 1, Changes: 1, RestoredVolumes: true, Store: true}},
 		{"restored volumes: three members, one write, two faults, in the first steps", Options{Members: 3, Faults: 2, Changes: 1, RestoredVolumes: true, Depth: 8}},
 	}
@@ -85,6 +87,7 @@ func WalkScenarios() []Scenario {
 		{"three members whose data backups replace again and again", Options{Members: 3, Faults: 4, Changes: 12, RestoreOnly: true}},
 		{"together: deleted claims, wrong keys and changes of the spec", Options{Members: 3, Faults: 3, Changes: 3, Configs: 2, PVCDeletions: true, ByteFlips: true}},
 		{"up to three members", Options{Members: 1, MaxReplicas: 3, Faults: 20, Changes: 20, Configs: 3, Idle: true}},
+		{"a migration, and restored volumes", Options{Members: 3, Faults: 4, Changes: 3, RestoredVolumes: true, Store: true, Migration: true}},
 		{"restored volumes, again and again", Options{Members: 3, Faults: 4, Changes: 4, RestoredVolumes: true, Store: true}},
 	}
 }

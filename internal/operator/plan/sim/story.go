@@ -33,7 +33,7 @@ type Story struct {
 
 // NewStory returns a story that starts with a newly created EtcdCluster.
 func NewStory(replicas int) *Story {
-	s := &Story{desired: state.Desired{Version: defaultVersion}, keys: keyspace{revision: 100}}
+	s := &Story{desired: state.Desired{Version: defaultVersion, NewHibernationID: hibernationID, StoreDemandsSignature: true}, keys: keyspace{revision: 100}}
 	s.model.coreState = coreState{scope: scopeStory, outagesPersist: true, leader: noOrdinal, sts: statefulSet{absent: true}}
 	s.model.options = &Options{}
 	s.model.spec = spec{replicas: int8(replicas), config: configCount}

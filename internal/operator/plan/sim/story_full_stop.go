@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -16,6 +17,8 @@ type fullStopOverlay struct {
 	stops   [maxPods]memberapi.WriteStop
 	// auth is the checksum of the members' users.
 	auth string
+	// hibernations counts those that have begun.
+	hibernations int
 }
 
 // stopKeywords follow "stop". Those about the archiver need an earlier "etcd archived=REVISION".
@@ -76,4 +79,8 @@ func (s *Story) overlayFullStop(o *state.Observation) {
 
 	o.Archived, o.Record.Hibernation = s.overlay.Archived, s.overlay.Record.Hibernation
 	s.overlay.Record.Hibernation = state.NewCluster(s.Desired(), *o).Hibernation()
+	if s.overlay.Record.Hibernation.ID == s.desired.NewHibernationID {
+		s.fullStop.hibernations++
+		s.desired.NewHibernationID = fmt.Sprint("h", s.fullStop.hibernations+1)
+	}
 }

@@ -20,6 +20,13 @@ type storeOverlay struct {
 	revision int64
 	// successors are sorted newest last.
 	successors []memberapi.Successor
+	// successorWrites is that of every successor, and unproven is a state.StoreAnswer.Unproven.
+	successorWrites int64
+	unproven        memberapi.Successor
+	// servedUnix is what the volumes set against the beginning of a successor.
+	servedUnix int64
+	// isDenied is true if a failure is the store's own answer.
+	isDenied bool
 	// failure is the cause with which Jobs fail, or empty. isSlow keeps them running.
 	failure string
 	isSlow  bool
@@ -34,7 +41,7 @@ type witnessJob struct {
 
 // storeKeywords gives the cluster a store, and returns the keywords of a "store" line. A Job answers as soon as AskStore has created it.
 func (s *Story) storeKeywords() keywords {
-	s.desired.HasStore = true
+	s.desired.HasStore, s.desired.StoreDir = true, "prod/demo"
 	st := &s.store
 	newest := func() *memberapi.Successor { return &st.successors[len(st.successors)-1] }
 	return keywords{
@@ -44,13 +51,17 @@ func (s *Story) storeKeywords() keywords {
 		"successor": withParsed(func(id etcd.ClusterID) { // adds a successor, which is newer than the earlier ones
 			st.successors = append(st.successors, memberapi.Successor{Timeline: id, Cluster: "prod/demo"})
 		}),
-		"fork":    withParsed(func(revision int64) { newest().ForkRevision = revision }),
-		"began":   withParsed(func(unix int64) { newest().BeganUnix = unix }),
-		"of":      func(cluster string) { newest().Cluster = cluster }, // namespace/name
-		"exclude": s.excludeTimelines,                                  // the whole list
-		"fails":   &st.failure,                                         // the Job's message; a failed Job is retried when this changes
-		"slow":    &st.isSlow,
-		"answers": func() { st.failure, st.isSlow = "", false },
+		"fork":     withParsed(func(revision int64) { newest().ForkRevision = revision }),
+		"began":    withParsed(func(unix int64) { newest().BeganUnix = unix }),
+		"of":       func(cluster string) { newest().Cluster = cluster }, // namespace/name
+		"exclude":  s.excludeTimelines,                                  // the whole list
+		"fails":    &st.failure,                                         // the Job's message; a failed Job is retried when this changes
+		"slow":     &st.isSlow,
+		"denies":   func() { st.failure, st.isDenied = "access denied", true },
+		"writes":   &st.successorWrites,
+		"unsigned": func() { s.desired.StoreDemandsSignature = false },
+		"unproven": withParsed(func(id etcd.ClusterID) { st.unproven = memberapi.Successor{Timeline: id, Cluster: "other/demo"} }),
+		"answers":  func() { st.failure, st.isSlow, st.isDenied = "", false, false },
 	}
 }
 
@@ -70,6 +81,9 @@ func (s *Story) witnessScope(q state.StoreQuestion) string {
 func (s *Story) overlayStore(o *state.Observation) {
 	st, check := &s.store, &o.StoreCheck
 	*check = state.StoreCheck{HasJob: st.job != nil}
+	for _, m := range o.MembersOfTimeline() {
+		m.Agent.Volume.LastStop.ServedUnix = st.servedUnix
+	}
 	question := state.NewCluster(s.Desired(), *o).StoreQuestion()
 
 	switch {
@@ -81,8 +95,11 @@ func (s *Story) overlayStore(o *state.Observation) {
 		check.Problem = &state.Problem{
 			Reason: reason.Unreachable, Message: `EtcdBackupStore "main" has not answered: ` + st.job.failure, Advice: []advice.Advice{advice.CheckStoreNetwork},
 		}
+		if st.isDenied {
+			check.IsDenied, check.Problem.Reason, check.Problem.Advice = true, reason.AccessDenied, []advice.Advice{advice.GrantStoreAccess}
+		}
 	case !st.isSlow:
-		check.Answer = &state.StoreAnswer{Revision: st.revision}
+		check.Answer = &state.StoreAnswer{Revision: st.revision, SuccessorWrites: st.successorWrites, Unproven: st.unproven}
 		for _, successor := range st.successors {
 			if !slices.Contains(s.desired.ExcludedTimelines, successor.Timeline) {
 				check.Answer.Successor = successor

@@ -171,3 +171,10 @@ func (c *Cluster) CanSpareCopies() bool {
 	originals := list.Filter(replicas, func(m Member) bool { return m.IsHealthy() && !m.IsCopy() && m.hasAppliedTermOf(leader) })
 	return etcd.HasQuorum(len(originals), voters)
 }
+
+// ServedAfter reports whether a volume shows that its member served clients after this time, in seconds since 1970, and before its
+// last stop.
+func (o *Observation) ServedAfter(unix int64) bool {
+	const maxClockSkewSeconds = maxClockSkewMillis / 1000
+	return slices.ContainsFunc(o.MembersOfTimeline(), func(m Member) bool { return m.Agent.Volume.LastStop.ServedUnix > unix+maxClockSkewSeconds })
+}

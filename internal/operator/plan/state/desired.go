@@ -22,6 +22,15 @@ type Desired struct {
 	NamedState *NamedState
 	// HasStore is true if the cluster's backups go to a store, from which another cluster may have recovered it.
 	HasStore bool
+	// StoreDemandsSignature is true if only signed objects of that store count. StoreDir is the cluster's "namespace/name" in it.
+	StoreDemandsSignature bool
+	StoreDir              string
+	// NewHibernationID is the Hibernation.ID of one that begins with this spec.
+	NewHibernationID string
+	// MigratedAfter is the Hibernation.ID after which the user declares the volumes to be copied, or empty.
+	MigratedAfter string
+	// AdmittedStart is the ID of a cold start whose wait the user has ended, or empty.
+	AdmittedStart string
 	// ExcludedTimelines are the timelines in spec.bootstrap.restore.exclude, and in the annotation for a spec without that field.
 	ExcludedTimelines []etcd.ClusterID
 	// ExcludesByAnnotation is true for such a spec.

@@ -78,12 +78,17 @@ func (c *Cluster) JudgeData() *memberapi.Finding {
 	return c.judgeHeldCluster(recorded)
 }
 
-// isDismissed reports whether the user has answered a finding in the spec, and chosen to keep the volumes.
+// isDismissed reports whether the user has answered a finding in the spec or in an annotation, and chosen to keep the volumes.
 func (c *Cluster) isDismissed(finding *memberapi.Finding) bool {
-	if finding.Kind == memberapi.FindingRetained {
+	switch finding.Kind {
+	case memberapi.FindingRetained:
 		return !c.MustChooseData()
+	case memberapi.FindingCopied:
+		// What was served on other copies than the declared ones stays a finding.
+		return c.IsMigrationComplete() && (!finding.HasServed() || slices.ContainsFunc(c.Members, Member.isNewlyMigrated))
+	default:
+		return slices.Contains(c.ExcludedTimelines, finding.Successor.Timeline)
 	}
-	return slices.Contains(c.ExcludedTimelines, finding.Successor.Timeline)
 }
 
 // judgeHeldCluster looks for a graver finding than the recorded one. The store may answer only now, and the member with the
@@ -183,7 +188,10 @@ func (c *Cluster) compareWithStore(revision int64) *memberapi.Finding {
 	case answer == nil:
 		return nil
 	case answer.Successor.Timeline != 0:
-		return &memberapi.Finding{Kind: memberapi.FindingSuperseded, Witness: memberapi.WitnessStore, Revision: revision, Successor: answer.Successor}
+		return &memberapi.Finding{
+			Kind: memberapi.FindingSuperseded, Witness: memberapi.WitnessStore, Successor: answer.Successor,
+			Revision: revision, NewestRevision: answer.Successor.ForkRevision + answer.SuccessorWrites,
+		}
 	default:
 		return findBehind(revision, answer.Revision, memberapi.WitnessStore)
 	}
@@ -251,10 +259,12 @@ func (c *Cluster) IsPlannedRestart() bool {
 	return c.Record.LastStep == StepRollback || c.Record.LastStep == StepRestart && voters == 1
 }
 
-// ForksCopies reports whether the members are held only because they run on copies, and no witness has newer data.
+// ForksCopies reports whether the members are held only because they run on copies, no witness has newer data, and they are
+// no migration.
 func (c *Cluster) ForksCopies() bool {
 	finding := c.Finding()
-	return finding.Holds() && finding.Kind == memberapi.FindingCopied && !c.AwaitsStore() && !c.LacksRecordedStore()
+	isHeldAsCopies := finding.Holds() && finding.Kind == memberapi.FindingCopied
+	return isHeldAsCopies && !c.AwaitsStore() && !c.LacksRecordedStore() && !c.IsMigrationOpen()
 }
 
 // LacksRecordedStore reports whether the volumes record that the cluster has a store, and no object names one. The restore of a

@@ -151,6 +151,12 @@ func (o *Observation) latestArchiveStatus() (latest *memberapi.ArchiveStatus) {
 
 // Hibernation is the state in which the members were last stopped for spec.hibernated.
 type Hibernation struct {
+	// ID distinguishes the hibernations of an EtcdCluster, and those of different ones. It is empty for one that has ended under an
+	// earlier release.
+	ID       string
+	HasEnded bool
+	// UncheckedVolumes are those with which the cluster has woken, and that may be migrated; see migration.go.
+	UncheckedVolumes []MemberVolume
 	// The cluster with ClusterID had committed Revision. That stays true after it wakes.
 	ClusterID etcd.ClusterID
 	Revision  int64
@@ -172,10 +178,16 @@ func (c *Cluster) Hibernation() Hibernation {
 	h := c.Record.Hibernation
 	if !c.Hibernated || !c.IsFormed() || c.IsHibernationDelayed() {
 		h.Archive = ArchiveEnd{}
+		if h.ID != "" {
+			h.UncheckedVolumes, h.HasEnded = c.uncheckedVolumes(h), true
+		}
 		return h
 	}
 	if h.ClusterID != c.Record.ClusterID {
 		h = Hibernation{ClusterID: c.Record.ClusterID}
+	}
+	if h.ID == "" || h.HasEnded {
+		h.ID, h.HasEnded, h.UncheckedVolumes = c.NewHibernationID, false, nil
 	}
 
 	last := c.JudgeLastWrite()

@@ -39,7 +39,7 @@ func (c *Cluster) lossEvidenceFromAgent(member ListedMember, replica *Member) st
 		return ""
 	case verdict == VerdictLost:
 		return evidence
-	case c.isOutdatedAlone(*replica):
+	case c.isOutdatedAlone(*replica) && !c.MayBeMigrated(*replica):
 		return "its volume is a copy, or has older data than the cluster had"
 	case c.HasCorruptKeys(member.Entry.ID):
 		return "two comparisons found that its data differs from that of the other members, and it was the same before"

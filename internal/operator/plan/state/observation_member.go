@@ -98,6 +98,10 @@ type PVC struct {
 	Name string
 	// Volume identifies the PersistentVolume. It is zero while the PVC is not bound.
 	Volume memberapi.VolumeIdentity
+	// IsProvisioned is true if the PersistentVolume was made for this PVC.
+	IsProvisioned bool
+	// Migrated is the volume that the status has accepted for the member on this PVC, or zero. It overrides the provenance.
+	Migrated memberapi.VolumeIdentity
 	// ClusterID is the formed cluster that the PVC's annotation names, or zero.
 	ClusterID etcd.ClusterID
 	// MemberID is the member that the PVC's annotation names, or zero.

@@ -36,8 +36,3 @@ func (m Member) ChangeProvenance(change func(*memberapi.Provenance)) ProvenanceW
 
 // IsHeld reports whether the member's provenance keeps its etcd from running.
 func (m Member) IsHeld() bool { return m.Agent != nil && m.Agent.State == memberapi.StateHeld }
-
-// IsCopy reports whether the member's volume is not the one that is recorded on it. Without a record, it is not.
-func (m Member) IsCopy() bool {
-	return m.PVC != nil && m.Provenance().Identity.Differs(m.PVC.Volume)
-}

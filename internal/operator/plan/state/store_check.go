@@ -20,6 +20,10 @@ type StoreAnswer struct {
 	Revision int64
 	// Successor is the newest timeline that has taken its place and is not excluded. It is zero if there is none.
 	Successor memberapi.Successor
+	// SuccessorWrites counts the revisions that the store has of Successor.
+	SuccessorWrites int64
+	// Unproven is a successor that only unsigned objects in another cluster's directory show, or zero. It stops nothing.
+	Unproven memberapi.Successor
 }
 
 // StoreCheck is the state of the Job that answers Cluster.StoreQuestion.
@@ -28,6 +32,8 @@ type StoreCheck struct {
 	Answer *StoreAnswer
 	// Problem explains why there is no answer. It is nil while the first attempt runs.
 	Problem *Problem
+	// IsDenied is true if the Problem is the store's own answer that the credentials are wrong, or do not allow the question.
+	IsDenied bool
 	// HasJob is true if a Job exists, for this question or another, and is not being deleted.
 	HasJob bool
 	// IsDue is true if the question needs a new Job now: it has none, or it is time to retry one that has failed.

@@ -125,7 +125,10 @@ func checkReadable(c *v1alpha1.EtcdCluster, withoutQuorum bool) error {
 		return etcdcluster.CheckActive(c)
 	}
 	quorum := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
-	if withoutQuorum || quorum == nil || quorum.Status == metav1.ConditionTrue || quorum.Reason == string(reason.Forming) {
+	if withoutQuorum || quorum == nil || quorum.Status == metav1.ConditionTrue {
+		return nil
+	}
+	if quorum.Reason == string(reason.Forming) || quorum.Reason == string(reason.CheckingColdStart) { // Both end by themselves.
 		return nil
 	}
 	return newNoQuorumError(c.Name)

@@ -30,6 +30,8 @@ func (s Summary) describeState() string {
 		return "is Ready, but its backups are not healthy"
 	case s.Ready:
 		return "is Ready"
+	case s.quorumCondition.Reason == string(reason.CheckingColdStart):
+		return "serves no client until its data is checked"
 	case s.quorumCondition.Status == metav1.ConditionTrue:
 		return "is not Ready, but has a quorum"
 	}

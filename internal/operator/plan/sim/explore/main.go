@@ -64,6 +64,7 @@ func addScenarioFlags(options *sim.Options) {
 	flag.BoolVar(&options.RestoreOnly, "restores", false, "with -members: explore only in-place restores from a backup")
 	flag.BoolVar(&options.RestoredVolumes, "reverts", false, "with -members: explore only cold starts and restored volumes; -changes counts writes and snapshots")
 	flag.BoolVar(&options.Store, "archives", false, "with -reverts: the cluster has a store")
+	flag.BoolVar(&options.Migration, "migrates", false, "with -reverts: the cluster may hibernate, and wake on copies of its volumes")
 	flag.BoolVar(&options.FromBackup, "from-backup", false, "with -forms: the cluster is bootstrapped from a backup")
 	flag.BoolVar(&options.Move, "moves", false, "with -forms: the cluster is the target of a move")
 	flag.BoolVar(&options.StatusLoss, "forgets", false, "with -survives or -restores: the status or the EtcdCluster may be lost at any step")
