@@ -12,6 +12,11 @@ type HibernationStatus struct {
 	// +optional
 	Ended bool `json:"ended,omitempty"`
 
+	// Whether the cluster has served clients since then. Until it has, copies of its volumes that have
+	// the last revision start no new timeline by themselves.
+	// +optional
+	Served bool `json:"served,omitempty"`
+
 	// The volumes with which the cluster has woken, until each is known to be an original or to lack the
 	// last revision. Only these can be declared as migrated.
 	// +kubebuilder:validation:MaxItems=32

@@ -17,8 +17,12 @@ func (o *operation) witness(ctx context.Context, st job.Store) error {
 	reader := job.Reader{Store: st, Trust: job.Trust{Encrypted: o.Paths.Age != "", SignedBy: trusted}}
 	dir := backupformat.Selection{Namespace: o.Cluster.Namespace, Cluster: o.Cluster.Name}.Dir()
 	answer, err := reader.Witness(ctx, dir, *o.Witness)
-	if err == nil {
-		o.result.Witness.Testimony = &answer
+	if err != nil {
+		reason := job.ReasonOf(err)
+		o.result.Witness.IsDenied = reason == backupformat.BadCredentials || reason == backupformat.AccessDenied
+		return err
 	}
-	return err
+
+	o.result.Witness.Testimony = &answer
+	return nil
 }

@@ -264,3 +264,29 @@ func TestFindingAfterGateHasOpened(t *testing.T) {
 		p.awaitState(memberapi.StateHeld)
 	}
 }
+
+// TestLastWriteIsReported verifies that a volume shows when it had its last write, and that a leader alone does not change that.
+func TestLastWriteIsReported(t *testing.T) {
+	t.Parallel()
+	p := newSingleMember(t, withColdStart(server.ColdStartConfig{OrdinaryWait: time.Nanosecond, FailoverOutage: 100 * time.Millisecond}))
+	layout := p.member.Layout
+	awaitMarksOfService := func() {
+		for range 3 {
+			last := layout.LastServed()
+			waitFor(t, "a mark of service", func() bool { return layout.LastServed().After(last) })
+		}
+	}
+
+	awaitMarksOfService()
+	if at := layout.LastWritten(); !at.IsZero() {
+		t.Fatalf("a cluster without clients was written at %s", at)
+	}
+
+	before := time.Now()
+	putKey(t, p.etcd(), "k", "v")
+	awaitMarksOfService()
+	p.restart()
+	if stop := p.report().Volume.LastStop; stop.WrittenUnix < before.Unix() {
+		t.Errorf("a write at %d is reported as %+v", before.Unix(), stop)
+	}
+}

@@ -56,6 +56,7 @@ func (c *cluster) migrateVolumes(dir string) map[string]types.UID {
 		must(c.t, exec.Command("cp", "-a", c.volumeDir(i), destination).Run())
 		c.deletePVC(pvc.Name)
 		c.waitForDeletion(&pvc)
+		pvc.Annotations = nil // The guide asks only for the name and the labels.
 		c.createLocalPVC(destination, pvc, pods[name].Spec.NodeName)
 	}
 	return pvcUIDs(c.pvcs())

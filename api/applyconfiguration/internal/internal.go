@@ -1394,6 +1394,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: revision
       type:
         scalar: numeric
+    - name: served
+      type:
+        scalar: boolean
     - name: uncheckedVolumes
       type:
         list:

@@ -4048,6 +4048,11 @@ spec:
                     x-kubernetes-validations:
                     - message: must be an integer
                       rule: type(self) == int
+                  served:
+                    description: |-
+                      Whether the cluster has served clients since then. Until it has, copies of its volumes that have
+                      the last revision start no new timeline by themselves.
+                    type: boolean
                   uncheckedVolumes:
                     description: |-
                       The volumes with which the cluster has woken, until each is known to be an original or to lack the

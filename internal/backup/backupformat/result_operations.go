@@ -65,6 +65,9 @@ type CheckResult struct {
 type WitnessResult struct {
 	// Testimony is nil if the Job has no answer. An empty one is the answer that the store has no data of the timeline.
 	Testimony *Testimony `json:"testimony,omitempty"`
+	// IsDenied is true if the Job has failed, because the store has rejected its credentials or denied it access. It is false for a
+	// Secret that is unusable, because the store was then not asked.
+	IsDenied bool `json:"isDenied,omitempty"`
 }
 
 // Recovery is the outcome of selecting a backup without restoring it. All fields are empty if there is no backup to select.

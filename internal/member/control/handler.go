@@ -156,7 +156,7 @@ func (h *Handler) ResetCrashes() {
 // SetStoppedPositions stores in the view the last entries of the WAL and the database, and the member list of a halted or held
 // member. The operator chooses a survivor by these values, so they must be read while etcd is stopped.
 func (h *Handler) SetStoppedPositions(wal volume.WAL, db volume.Database) {
-	lastStop := memberapi.LastStop{Revision: db.LastPosition().Revision, ServedUnix: max(0, h.Layout.LastServed().Unix())}
+	lastStop := memberapi.LastStop{Revision: db.LastPosition().Revision, WrittenUnix: max(0, h.Layout.LastWritten().Unix())}
 	h.UpdateView(func(v *View) {
 		v.LastStop = lastStop
 		v.LogEnd, v.Database, v.Members = wal.LastPosition(), new(db.LastPosition()), nil

@@ -51,7 +51,8 @@ func (h *Handler) recordProvenance(req memberapi.ProvenanceRequest) (followUp fu
 	}
 }
 
-// sealGate reports whether none of these members serves. If this member is one of them, its gate then stays closed.
+// sealGate reports whether none of these members has opened its gate. If this member is one of them, its gate then stays closed.
+// A peer that does not answer may be the one that the finding has just stopped, so it is no obstacle.
 func (h *Handler) sealGate(v View, closedGates []etcd.MemberID) bool {
 	peers, members := h.Peers(), v.Members
 	if v.Server != nil {
@@ -59,7 +60,7 @@ func (h *Handler) sealGate(v View, closedGates []etcd.MemberID) bool {
 	}
 
 	gated := slices.DeleteFunc(slices.Clone(members), func(m etcd.Member) bool { return !slices.Contains(closedGates, m.ID) })
-	if slices.ContainsFunc(peers.AskAll(context.Background(), gated), func(s peerstatus.Status) bool { return s.Serves }) {
+	if slices.ContainsFunc(peers.AskAll(context.Background(), gated), func(s peerstatus.Status) bool { return s.HasOpenGate }) {
 		return false
 	}
 	return v.Server == nil || !slices.Contains(closedGates, peers.Self) || v.Server.SealGate()

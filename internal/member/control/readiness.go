@@ -13,6 +13,7 @@ func (v View) PeerStatus() peerstatus.Status {
 	status.HasFinding = !status.Serves && v.Provenance.ConcernsCluster()
 	if v.Server != nil {
 		status.AwaitsCheck, status.Shortage = v.Server.AwaitsCheck(), v.Server.Shortage()
+		status.HasOpenGate = !status.AwaitsCheck
 	}
 	return status
 }

@@ -93,8 +93,8 @@ type Volume struct {
 type LastStop struct {
 	// Revision is that of the database, or zero if there is none.
 	Revision int64 `json:"revision,omitempty"`
-	// ServedUnix is when the member last served clients, in seconds since 1970, or zero if that is unknown.
-	ServedUnix int64 `json:"servedUnix,omitempty"`
+	// WrittenUnix is when the revision last rose while the member served, in seconds since 1970, or zero if that is unknown.
+	WrittenUnix int64 `json:"writtenUnix,omitempty"`
 }
 
 // Authorization is the identity under which the agent may start etcd on a volume without the operator. The agent syncs

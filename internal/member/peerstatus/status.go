@@ -31,8 +31,9 @@ const askTimeout = time.Second
 type Status struct {
 	// Serves is true if the member is ready for clients.
 	Serves bool `json:"serves,omitempty"`
-	// AwaitsCheck is true while the gate of a cold start keeps clients out.
+	// AwaitsCheck is true while the gate of a cold start keeps clients out, and HasOpenGate while etcd runs and it does not.
 	AwaitsCheck bool `json:"awaitsCheck,omitempty"`
+	HasOpenGate bool `json:"hasOpenGate,omitempty"`
 	// HasFinding is true if the member does not serve, and its volume has a finding about the whole cluster.
 	HasFinding bool     `json:"hasFinding,omitempty"`
 	Shortage   Shortage `json:"shortage,omitempty"`

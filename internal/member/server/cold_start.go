@@ -78,6 +78,7 @@ func (s *Server) watchService(log *zap.Logger) {
 	startedAt := time.Now()
 	lastServed, waitedBeforeStart := startedAt, s.config.ColdStart.Waited
 	interval := min(servingMarkInterval, cmp.Or(s.config.ColdStart.FailoverOutage, minFailoverOutage)/4)
+	markWrites := s.newWriteMarker(layout)
 
 	for {
 		if gate := s.startGate.Load(); !gate.isOpen() {
@@ -92,6 +93,7 @@ func (s *Server) watchService(log *zap.Logger) {
 		case s.leader() != 0:
 			lastServed = now
 			_ = layout.MarkServing(now) // A missing mark only prolongs the wait for an operator or a store that is down.
+			markWrites(now)
 		case s.config.ColdStart.isFailoverPossible(now.Sub(lastServed)):
 			log.Info("the member has had no leader for long, and serves again after the check of a cold start")
 			s.startGate.Store(newStartGate())
@@ -101,6 +103,20 @@ func (s *Server) watchService(log *zap.Logger) {
 		if !s.sleep(s.Clients.ctx, interval) {
 			return
 		}
+	}
+}
+
+// newWriteMarker returns a function that marks the volume if the revision has risen since its last call. A leader alone does not show
+// that the cluster has clients. A missing mark only changes the order of the choices after a finding.
+func (s *Server) newWriteMarker(layout volume.Layout) func(now time.Time) {
+	var last int64
+	return func(now time.Time) {
+		revision := last
+		_ = s.Scanner.WithBackend(func(etcdline.Backend) { revision = s.Server.KV().Rev() })
+		if last > 0 && revision > last {
+			_ = layout.MarkWritten(now)
+		}
+		last = revision
 	}
 }
 

@@ -3,7 +3,6 @@ package server
 import (
 	"context"
 	"crypto/hmac"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -12,7 +11,6 @@ import (
 	"sync/atomic"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/member/peercall"
 )
 
 // HoldPath is the path on the probe port at which the leader asks for a hold of proposals, with POST and a signature.
@@ -51,8 +49,7 @@ func (s *Server) askVotersToHold(ctx context.Context, progress raftProgress) (al
 		}
 
 		peers.Go(func() {
-			// An earlier agent holds its writes too, but does not sign the answer. A forged one ends the wait no sooner than a reset does.
-			if err := s.peers().Call(ctx, m, HoldPath, query, &struct{}{}); err != nil && !errors.Is(err, peercall.ErrNotSigned) {
+			if s.peers().Call(ctx, m, HoldPath, query, &struct{}{}) != nil {
 				hasFailed.Store(true)
 			}
 		})

@@ -17,6 +17,9 @@ func (l Layout) ProvenanceFile() string { return filepath.Join(string(l), "prove
 // servedFile returns the path of an empty file, which was last modified when the member last served clients.
 func (l Layout) servedFile() string { return filepath.Join(string(l), "served") }
 
+// writtenFile is like servedFile, for the last change of the revision.
+func (l Layout) writtenFile() string { return filepath.Join(string(l), "written") }
+
 // CrashesFile returns the path of the count of failed etcd starts.
 func (l Layout) CrashesFile() string { return filepath.Join(string(l), "starts.json") }
 

@@ -54,17 +54,27 @@ func (l Layout) WriteProvenance(timeline etcd.ClusterID, provenance memberapi.Pr
 
 // MarkServing records that the member serves clients now. It changes only the time of an empty file, and does not sync:
 // after a power cut, the member seems to have been down a little longer.
-func (l Layout) MarkServing(now time.Time) error {
-	file, err := os.OpenFile(l.servedFile(), os.O_WRONLY|os.O_CREATE, 0o600)
-	if err != nil {
-		return fmt.Errorf("create the mark of service: %w", err)
-	}
-	return errors.Join(file.Close(), os.Chtimes(l.servedFile(), now, now))
-}
+func (l Layout) MarkServing(now time.Time) error { return touch(l.servedFile(), now) }
 
 // LastServed returns the time of the last MarkServing, or the zero time if it is unknown.
-func (l Layout) LastServed() time.Time {
-	stat, err := os.Stat(l.servedFile())
+func (l Layout) LastServed() time.Time { return modificationTime(l.servedFile()) }
+
+// MarkWritten is like MarkServing, and records that the revision has just risen.
+func (l Layout) MarkWritten(now time.Time) error { return touch(l.writtenFile(), now) }
+
+// LastWritten returns the time of the last MarkWritten, or the zero time if it is unknown.
+func (l Layout) LastWritten() time.Time { return modificationTime(l.writtenFile()) }
+
+func touch(path string, now time.Time) error {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o600)
+	if err != nil {
+		return err
+	}
+	return errors.Join(file.Close(), os.Chtimes(path, now, now))
+}
+
+func modificationTime(path string) time.Time {
+	stat, err := os.Stat(path)
 	if err != nil {
 		return time.Time{}
 	}

@@ -36,7 +36,7 @@ func readHibernation(c *v1alpha1.EtcdCluster) state.Hibernation {
 		return h
 	}
 
-	h.ID, h.HasEnded = stored.ID, stored.Ended
+	h.ID, h.HasEnded, h.HasServed = stored.ID, stored.Ended, stored.Served
 	for _, v := range stored.UncheckedVolumes {
 		h.UncheckedVolumes = append(h.UncheckedVolumes, state.MemberVolume{Member: etcd.MemberName(v.Member), Volume: v.Volume})
 	}

@@ -149,7 +149,7 @@ func findLastFailure(job *batchv1.Job, pods []JobPod, deadlineExceeded bool) (la
 		if wasStopped := deadlineExceeded || pod.DeletionTimestamp != nil; last == nil || pod.Result.Reason != backupformat.Interrupted || !wasStopped {
 			last = &backupformat.Result{Reason: pod.Result.Reason, Message: backuppod.WithStoreURL(job, pod.Result.Message), Advice: pod.Result.Advice}
 			last.Histories, last.Choice, last.Fetch.LookAlikes = pod.Result.Histories, pod.Result.Choice, pod.Result.Fetch.LookAlikes
-			last.LostBackup = pod.Result.LostBackup
+			last.LostBackup, last.Witness.IsDenied = pod.Result.LostBackup, pod.Result.Witness.IsDenied
 		}
 	}
 	return last

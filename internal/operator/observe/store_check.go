@@ -183,6 +183,7 @@ func (o *Observer) observeUnansweredJob(ctx context.Context, store string, last 
 	switch {
 	case hasEnded || status.Failure.Reported: // The Job's status follows its pod a second later.
 		failure = &backupformat.Result{Reason: backupformat.Reason(status.Failure.Reason), Message: cmp.Or(status.Failure.Text, "the Job has left no answer")}
+		failure.Witness.IsDenied = status.IsDenied
 		for _, fix := range fixes {
 			failure.Advice = append(failure.Advice, fix.Name)
 		}
@@ -201,7 +202,7 @@ func (o *Observer) observeUnansweredJob(ctx context.Context, store string, last 
 			why = reason.PodNotStarting
 		}
 		check.Problem = newStoreProblem(why, fmt.Sprintf("EtcdBackupStore %q has not answered: %s", store, failure.Message), fixes...)
-		check.IsDenied = failure.Reason == backupformat.BadCredentials || failure.Reason == backupformat.AccessDenied
+		check.IsDenied = failure.Witness.IsDenied
 	}
 
 	next.Attempt.FirstAsked, next.Attempt.LastFailure = last.FirstAsked, failure

@@ -92,10 +92,6 @@ func findDeprecatedHandle(volume corev1.PersistentVolumeSpec) string {
 		return csiHandle("csi.vsphere.vmware.com", source.VsphereVolume.VolumePath)
 	case source.AzureFile != nil: // The Secret names the storage account.
 		return "azureFile:" + source.AzureFile.SecretName + "/" + source.AzureFile.ShareName
-	case source.RBD != nil:
-		return "rbd:" + source.RBD.RBDPool + "/" + source.RBD.RBDImage
-	case source.CephFS != nil:
-		return "cephfs:" + source.CephFS.Path
 	default: // The fields of a source cannot change.
 		fields, _ := json.Marshal(source)
 		return fmt.Sprintf("sha256:%x", sha256.Sum256(fields))

@@ -90,6 +90,7 @@ var effects = []struct {
 		`("replacesClusterID":"c0(\d)","source":"Backup","backup":\{"claimName":"\S+)","file":"data/member/snap/db"\}\}\}' \| create -f -`,
 		"restore name=back replaces=$2", findReadableDatabase},
 
+	{`quorate hibernate demo`, "cluster hibernated=true", nil},
 	{`quorate wake demo`, "cluster hibernated=false", nil},
 	{`quorate replace demo (\S+)`, "cluster replace=$2", findMemberID},
 	{`quorate backup demo --without-quorum`, "restore runningBackup=manual", nil},

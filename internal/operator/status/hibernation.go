@@ -12,7 +12,8 @@ func buildHibernationStatus(h state.Hibernation) *v1alpha1.HibernationStatus {
 	}
 
 	s := &v1alpha1.HibernationStatus{
-		ID: h.ID, Ended: h.HasEnded, ClusterID: h.ClusterID.String(), Revision: h.Revision, ArchivedRevision: h.Archive.Revision, Message: h.Archive.Message,
+		ID: h.ID, Ended: h.HasEnded, Served: h.HasServed, ClusterID: h.ClusterID.String(), Revision: h.Revision,
+		ArchivedRevision: h.Archive.Revision, Message: h.Archive.Message,
 	}
 	for _, v := range h.UncheckedVolumes {
 		s.UncheckedVolumes = append(s.UncheckedVolumes, v1alpha1.MemberVolume{Member: string(v.Member), Volume: v.Volume})

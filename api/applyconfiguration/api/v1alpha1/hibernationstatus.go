@@ -16,6 +16,9 @@ type HibernationStatusApplyConfiguration struct {
 	ID *string `json:"id,omitempty"`
 	// Whether this hibernation has ended.
 	Ended *bool `json:"ended,omitempty"`
+	// Whether the cluster has served clients since then. Until it has, copies of its volumes that have
+	// the last revision start no new timeline by themselves.
+	Served *bool `json:"served,omitempty"`
 	// The volumes with which the cluster has woken, until each is known to be an original or to lack the
 	// last revision. Only these can be declared as migrated.
 	UncheckedVolumes []MemberVolumeApplyConfiguration `json:"uncheckedVolumes,omitempty"`
@@ -52,6 +55,14 @@ func (b *HibernationStatusApplyConfiguration) WithID(value string) *HibernationS
 // If called multiple times, the Ended field is set to the value of the last call.
 func (b *HibernationStatusApplyConfiguration) WithEnded(value bool) *HibernationStatusApplyConfiguration {
 	b.Ended = &value
+	return b
+}
+
+// WithServed sets the Served field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Served field is set to the value of the last call.
+func (b *HibernationStatusApplyConfiguration) WithServed(value bool) *HibernationStatusApplyConfiguration {
+	b.Served = &value
 	return b
 }
 

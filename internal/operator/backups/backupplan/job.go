@@ -32,6 +32,8 @@ type Job struct {
 	Failure Failure
 	// LostBackup is the backup that a Job has found missing or damaged, if that is why it failed.
 	LostBackup backupformat.Name
+	// IsDenied is backupformat.WitnessResult.IsDenied of the failure.
+	IsDenied bool
 }
 
 // Failure is why a Job has no result. The zero value means that nothing has failed.
@@ -62,7 +64,7 @@ func (j *Job) Conclude(success, failure *backupformat.Result, failureAdvice ...a
 		j.Failure, j.Advice = Failure{Text: "the Job has succeeded, but left no result"}, nil
 	case failure != nil && failure.Message != "":
 		j.Failure = Failure{Reason: JobReason(failure.Reason), Text: message.Clause(failure.Message), Reported: true}
-		j.LostBackup = failure.LostBackup
+		j.LostBackup, j.IsDenied = failure.LostBackup, failure.Witness.IsDenied
 		if j.State == state.JobFailed || j.PodProblem == "" {
 			j.Advice = failureAdvice
 		}

@@ -97,7 +97,7 @@ func clearFindings(c *state.Cluster) *decision.Decision {
 	// migration, none has come back.
 	isOutdated := func(m state.Member) bool {
 		own := m.Provenance().Finding
-		if isOnlyCopied(own) && c.IsMigrationComplete() && m.Revision() >= c.HighestRevision() {
+		if isOnlyCopied(own) && c.IsMigrationComplete() && c.IsLogOnHeldQuorum(m) {
 			return false
 		}
 		return own.Holds() && !own.Alone && (own.Kind == memberapi.FindingCopied || own.Kind == memberapi.FindingBehind)

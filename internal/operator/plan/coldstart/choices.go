@@ -90,10 +90,10 @@ func listChoicesWhenSuperseded(c *state.Cluster, finding *memberapi.Finding) []c
 		restore = advice.RestoreSuccessor.With("successor", successor.Cluster).If(c.HasStore)
 	}
 
-	// A store has only the successor's writes up to its last backup or segment. If this cluster had stopped by then, the clients have
-	// moved over, and may have written any amount since.
+	// A store has only the successor's writes up to its last backup or segment. If this cluster has had no write since that
+	// began, the clients have moved over, and may have written any amount.
 	lostByExclusion := int64(unknownLoss)
-	if c.ServedAfter(successor.BeganUnix) {
+	if c.WasWrittenAfter(successor.BeganUnix) {
 		lostByExclusion = countSuccessorWrites(finding)
 	}
 	lostByRestore := max(0, max(finding.Revision, c.HighestRevision())-successor.ForkRevision)

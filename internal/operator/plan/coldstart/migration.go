@@ -25,8 +25,24 @@ func RecordMigration(c *state.Cluster) *decision.Decision {
 		return state.MigratedVolume{Member: m.Name, MemberID: state.AuthorizedMemberID(m), Identity: m.PVC.Volume}
 	})
 	return decision.Act(action.RecordMigration{Volumes: volumes}, reason.CheckingColdStart, fmt.Sprintf(
-		"The volume of %s is declared as migrated, and has the last revision, %d. Accepting it in place of the former volume.",
-		joinNames(members), c.Record.Hibernation.Revision))
+		"The volume of %s is declared as migrated, and %s. Accepting it in place of the former volume.", joinNames(members), describeLastRevision(c)))
+}
+
+// describeLastRevision returns what the operator has verified of a volume for which MayBeMigrated is true.
+func describeLastRevision(c *state.Cluster) string {
+	if revision := c.Record.Hibernation.Revision; revision > 0 {
+		return fmt.Sprintf("has the last revision of the hibernation, %d", revision)
+	}
+	return "cannot be checked, because no member ran at the hibernation"
+}
+
+// reportOpenMigration holds a cluster that has woken on copies. MigrationNote adds the declaration if that would be enough.
+func reportOpenMigration(c *state.Cluster) *decision.Decision {
+	copies := list.Filter(c.MembersOfTimeline(), state.Member.IsCopy)
+	needsOtherVolumes := len(list.Filter(copies, c.MayBeMigrated)) < len(copies)
+
+	cause := "The cluster has woken on copies of its volumes, and too few originals are left. No client is served."
+	return decision.Blocked(reason.VolumesCopied, cause, advice.RepeatMigration.If(needsOtherVolumes), advice.AcceptVolumes.Proven())
 }
 
 // MigrationNote asks about copies that may be a migration, and explains why a declaration does not cover a copy.
@@ -38,16 +54,17 @@ func MigrationNote(c *state.Cluster, _ decision.Decision) (n decision.Note) {
 
 	h, undeclared := c.Record.Hibernation, list.Filter(copies, c.MayBeMigrated)
 	switch finding := c.Finding(); {
-	case c.IsMigrationDeclared():
+	case c.IsMigrationDeclared() && !h.HasServed:
 		n.Message = n.Note(fmt.Sprintf("The annotation etcd.quorate.dev/volumes-migrated does not cover the volume of %s, "+
-			"which lacks the last revision of the hibernation, %d, or was bound after the cluster woke", joinNames(copies), h.Revision))
+			"which lacks the last revision of the hibernation, or was bound after the cluster woke", joinNames(copies)))
 		return n
 	case len(undeclared) == 0, finding != nil && !isOnlyCopied(finding): // A declaration would not end a graver finding.
 		return n
 	}
 
-	n.Message = n.Note(fmt.Sprintf("The copied volume of %s has the last revision of the hibernation, %d. "+
-		"An earlier copy can have it too, and still lack changes of users or leases, so Quorate asks, and deletes nothing", joinNames(undeclared), h.Revision))
+	n.Message = n.Note(fmt.Sprintf("The copied volume of %s %s. "+
+		"A copy from before the hibernation may still lack changes of users or leases, so Quorate asks, and deletes nothing",
+		joinNames(undeclared), describeLastRevision(c)))
 	if c.MigratedAfter != "" {
 		n.Message = n.Note("The annotation etcd.quorate.dev/volumes-migrated does not name this hibernation")
 	}

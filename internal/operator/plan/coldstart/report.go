@@ -25,8 +25,8 @@ func ReportHeldCluster(c *state.Cluster) *decision.Decision {
 		return d.Note(describeSilentStore(c))
 	}
 
-	if c.IsMigrationOpen() { // MigrationNote says why.
-		return decision.Blocked(reason.VolumesCopied, describeCopies(c), advice.AcceptVolumes.Proven()).Note("No client is served")
+	if c.IsMigrationOpen() {
+		return reportOpenMigration(c)
 	}
 	if c.LacksRecordedStore() {
 		return decision.Blocked(reason.VolumesCopied, describeCopies(c), advice.ApplyFormerSchedule, advice.AcceptVolumes.Proven()).
@@ -207,13 +207,13 @@ func describeSuccessor(c *state.Cluster, finding *memberapi.Finding) string {
 
 	text += ". These volumes lack its writes"
 	if writes := countSuccessorWrites(finding); writes > 0 {
-		text += fmt.Sprintf(", of which the store has %d", writes)
+		text += fmt.Sprintf(". The store has %d of them, and there may be more", writes)
 	}
 	if finding.Witness == memberapi.WitnessStore && !c.StoreDemandsSignature {
 		text += ". The evidence is unsigned, so whoever may write to this cluster's directory in the store could have made it"
 	}
-	if successor.BeganUnix > 0 && c.ServedAfter(successor.BeganUnix) {
-		text += ". This cluster still served after that timeline had begun"
+	if successor.BeganUnix > 0 && c.WasWrittenAfter(successor.BeganUnix) {
+		text += ". This cluster still had writes after that timeline had begun"
 	}
 
 	switch text += "."; {

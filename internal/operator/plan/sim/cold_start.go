@@ -285,7 +285,7 @@ func (s *State) callGatedAgent(o operation, i int) {
 		n.gate.isStartPending = false
 	case o.kind == opAdmitClients:
 		s.openGate(n, o.isChecked)
-	case s.isAnyServing(o.closedGates), o.closedGates&(1<<i) != 0 && n.gate.isOpen():
+	case s.countVoters(func(k int, peer *node) bool { return o.closedGates&(1<<k) != 0 && peer.gate.isOpen() }) > 0:
 	case o.provenance[i].version == n.data.provenance.version+1:
 		s.recordViolationIf(s.isAnyServing(o.judgedGates), "a finding stops a cluster that has begun to serve")
 		n.data.provenance = o.provenance[i]

@@ -79,7 +79,7 @@ func (s *State) memory() state.History { return s.options.histories.get(s.cold.w
 // remember adds an observation to the operator's memory.
 func (s *State) remember(o *state.Observation) {
 	if s.scope == scopeColdStart {
-		s.updateUncheckedVolumes(o)
+		s.updateHibernation(o)
 		s.setMemory(s.memory().With(o))
 	}
 }

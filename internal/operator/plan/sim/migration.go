@@ -11,9 +11,11 @@ import (
 // migration is the state of an exploration after a hibernation in which volumes were replaced by copies. A Story has the status of
 // its own hibernations.
 type migration struct {
-	hasWoken, isDeclared bool
+	hasWoken, hasServed, isDeclared bool
 	// isIntact is true if the copies were made after the hibernation, and no volume has changed since.
 	isIntact bool
+	// faultsLeft is the budget after the migration.
+	faultsLeft int8
 	// writes is the number of writes at the hibernation.
 	writes uint8
 	// unchecked has the node.pv plus one of each entry of status.hibernation.uncheckedVolumes, and otherwise zero.
@@ -48,7 +50,7 @@ func (s *State) addMigrations(out *transitions, mask int) {
 	add := func(event label, isDeclared, isIntact bool, replace func(*State, int) bool) {
 		s.addIfEnabled(out, event, mask, func(s *State) bool {
 			hasChanged := s.forEachVolume(uint8(mask), replace)
-			s.cold.migration = migration{hasWoken: true, isDeclared: isDeclared, isIntact: isIntact, writes: s.cold.served}
+			s.cold.migration = migration{hasWoken: true, isDeclared: isDeclared, isIntact: isIntact, faultsLeft: s.faultsLeft, writes: s.cold.served}
 			for i := range s.options.Members {
 				s.nodes[i].crashed, s.cold.migration.unchecked[i] = true, s.nodes[i].pv+1
 			}
@@ -87,7 +89,7 @@ func (s *State) observeHibernation() state.Hibernation {
 		return state.Hibernation{}
 	}
 
-	h := state.Hibernation{ID: hibernationID, HasEnded: true, ClusterID: clusterID(1), Revision: revisionAfter(m.writes)}
+	h := state.Hibernation{ID: hibernationID, HasEnded: true, HasServed: m.hasServed, ClusterID: clusterID(1), Revision: revisionAfter(m.writes)}
 	for i, pv := range m.unchecked {
 		if pv != 0 {
 			h.UncheckedVolumes = append(h.UncheckedVolumes, state.MemberVolume{Member: memberNames[i], Volume: pvNames[i][pv]})
@@ -96,16 +98,17 @@ func (s *State) observeHibernation() state.Hibernation {
 	return h
 }
 
-// updateUncheckedVolumes writes status.hibernation, as each reconcile does.
-func (s *State) updateUncheckedVolumes(o *state.Observation) {
+// updateHibernation writes status.hibernation, as each reconcile does.
+func (s *State) updateHibernation(o *state.Observation) {
 	m := &s.cold.migration
 	if !m.hasWoken {
 		return
 	}
 
-	remaining := state.NewCluster(s.desired(), *o).Hibernation().UncheckedVolumes
+	next := state.NewCluster(s.desired(), *o).Hibernation()
+	m.hasServed = next.HasServed
 	for i := range m.unchecked {
-		if !slices.ContainsFunc(remaining, func(v state.MemberVolume) bool { return v.Member == memberNames[i] }) {
+		if !slices.ContainsFunc(next.UncheckedVolumes, func(v state.MemberVolume) bool { return v.Member == memberNames[i] }) {
 			m.unchecked[i] = 0
 		}
 	}
@@ -128,12 +131,12 @@ func (s *State) recordMigration(o operation) {
 	})
 }
 
-// checkMigrationAction verifies that the operator gives up neither the timeline nor a volume of a correct migration.
+// checkMigrationAction verifies that the operator never gives up the timeline of a correct migration. Without a further fault, it keeps
+// all volumes too.
 func (s *State) checkMigrationAction(a action.Action) Violation {
-	switch a.(type) {
-	case action.CreateRestore, action.RemoveMember:
-		return violationIf(s.cold.migration.isIntact && !s.recovery.requested, "a migration loses its timeline or a volume")
-	default:
-		return ""
-	}
+	m := s.cold.migration
+	_, isFork := a.(action.CreateRestore)
+	_, isRemoval := a.(action.RemoveMember)
+	isLoss := isFork || isRemoval && s.faultsLeft == m.faultsLeft
+	return violationIf(m.isIntact && isLoss && !s.recovery.requested, "a migration loses its timeline or a volume")
 }

@@ -23,8 +23,8 @@ type storeOverlay struct {
 	// successorWrites is that of every successor, and unproven is a state.StoreAnswer.Unproven.
 	successorWrites int64
 	unproven        memberapi.Successor
-	// servedUnix is what the volumes set against the beginning of a successor.
-	servedUnix int64
+	// writtenUnix is what the volumes set against the beginning of a successor.
+	writtenUnix int64
 	// isDenied is true if a failure is the store's own answer.
 	isDenied bool
 	// failure is the cause with which Jobs fail, or empty. isSlow keeps them running.
@@ -82,7 +82,7 @@ func (s *Story) overlayStore(o *state.Observation) {
 	st, check := &s.store, &o.StoreCheck
 	*check = state.StoreCheck{HasJob: st.job != nil}
 	for _, m := range o.MembersOfTimeline() {
-		m.Agent.Volume.LastStop.ServedUnix = st.servedUnix
+		m.Agent.Volume.LastStop.WrittenUnix = st.writtenUnix
 	}
 	question := state.NewCluster(s.Desired(), *o).StoreQuestion()
 

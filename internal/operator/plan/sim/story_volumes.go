@@ -44,7 +44,7 @@ func (s *Story) restoredVolumeKeywords() keywords {
 		"migrated":  restartWith((*State).copyVolume),                    // the present data moves to other PersistentVolumes
 		"declared":  &s.desired.MigratedAfter,                            // the ID of a hibernation
 		"admitted":  &s.desired.AdmittedStart,                            // the ID of a start, which is a member's name
-		"served":    &s.store.servedUnix,                                 // when the members last served before their start
+		"lastWrite": &s.store.writtenUnix,                                // the time of the last write before the members' start
 		"reverted":  restartWith((*State).revertVolume),                  // the snapshots come back in place
 		"returned":  restartWith((*State).returnOriginal),                // the volumes from before "copied" come back
 		"restarted": restartWith(func(*State, int) bool { return true }), // the pods are deleted

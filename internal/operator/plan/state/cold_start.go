@@ -172,9 +172,8 @@ func (c *Cluster) CanSpareCopies() bool {
 	return etcd.HasQuorum(len(originals), voters)
 }
 
-// ServedAfter reports whether a volume shows that its member served clients after this time, in seconds since 1970, and before its
-// last stop.
-func (o *Observation) ServedAfter(unix int64) bool {
+// WasWrittenAfter reports whether a volume shows a write after this time, in seconds since 1970, and before its member's last stop.
+func (o *Observation) WasWrittenAfter(unix int64) bool {
 	const maxClockSkewSeconds = maxClockSkewMillis / 1000
-	return slices.ContainsFunc(o.MembersOfTimeline(), func(m Member) bool { return m.Agent.Volume.LastStop.ServedUnix > unix+maxClockSkewSeconds })
+	return slices.ContainsFunc(o.MembersOfTimeline(), func(m Member) bool { return m.Agent.Volume.LastStop.WrittenUnix > unix+maxClockSkewSeconds })
 }

@@ -153,8 +153,9 @@ func (o *Observation) latestArchiveStatus() (latest *memberapi.ArchiveStatus) {
 type Hibernation struct {
 	// ID distinguishes the hibernations of an EtcdCluster, and those of different ones. It is empty for one that has ended under an
 	// earlier release.
-	ID       string
-	HasEnded bool
+	ID string
+	// HasEnded is true once the cluster wakes, and HasServed once the operator has seen it serve afterwards.
+	HasEnded, HasServed bool
 	// UncheckedVolumes are those with which the cluster has woken, and that may be migrated; see migration.go.
 	UncheckedVolumes []MemberVolume
 	// The cluster with ClusterID had committed Revision. That stays true after it wakes.
@@ -180,6 +181,7 @@ func (c *Cluster) Hibernation() Hibernation {
 		h.Archive = ArchiveEnd{}
 		if h.ID != "" {
 			h.UncheckedVolumes, h.HasEnded = c.uncheckedVolumes(h), true
+			h.HasServed = h.HasServed || c.IsServing()
 		}
 		return h
 	}
@@ -187,7 +189,7 @@ func (c *Cluster) Hibernation() Hibernation {
 		h = Hibernation{ClusterID: c.Record.ClusterID}
 	}
 	if h.ID == "" || h.HasEnded {
-		h.ID, h.HasEnded, h.UncheckedVolumes = c.NewHibernationID, false, nil
+		h.ID, h.HasEnded, h.HasServed, h.UncheckedVolumes = c.NewHibernationID, false, false, nil
 	}
 
 	last := c.JudgeLastWrite()

@@ -70,13 +70,13 @@ func (c *Cluster) IsMigrationDeclared() bool {
 	return h.ID != "" && h.ID == c.MigratedAfter && h.ClusterID == c.Record.ClusterID
 }
 
-// MayBeMigrated reports whether the member has woken on a copy that has the hibernation's last revision.
+// MayBeMigrated reports whether the member has woken on a copy that has the hibernation's last revision, as far as that is known.
 func (c *Cluster) MayBeMigrated(m Member) bool {
 	h := c.Record.Hibernation
-	if !m.IsCopy() || !c.IsOfTimeline(m) || c.Hibernated || h.ID == "" || h.Revision == 0 {
+	if !m.IsCopy() || !c.IsOfTimeline(m) || c.Hibernated || h.ID == "" {
 		return false
 	}
-	return m.revisionAtStop() >= h.Revision && slices.Contains(c.uncheckedVolumes(h), MemberVolume{m.Name, m.volumeName()})
+	return m.revisionAtStop() >= max(1, h.Revision) && slices.Contains(c.uncheckedVolumes(h), MemberVolume{m.Name, m.volumeName()})
 }
 
 // isNewlyMigrated reports whether the member's volume is accepted, and still records its predecessor. It does until it serves.
@@ -89,9 +89,11 @@ func (c *Cluster) HasNewCopies() bool {
 	return slices.ContainsFunc(c.Members, func(m Member) bool { return m.IsCopy() || m.isNewlyMigrated() })
 }
 
-// IsMigrationOpen reports whether the copies may be a migration, so that only the user can decide on a new timeline.
+// IsMigrationOpen reports whether the copies may be a migration, perhaps a failed one, so that only the user can decide on a new timeline.
 func (c *Cluster) IsMigrationOpen() bool {
-	return slices.ContainsFunc(c.Members, func(m Member) bool { return c.MayBeMigrated(m) || m.isNewlyMigrated() })
+	h := c.Record.Hibernation
+	isWaking := h.ID != "" && !h.HasServed && h.ClusterID == c.Record.ClusterID
+	return isWaking || slices.ContainsFunc(c.Members, c.MayBeMigrated)
 }
 
 // IsMigrationComplete reports whether a declared migration has left a quorum of voters that answer, and are no copies.
@@ -104,4 +106,15 @@ func (c *Cluster) IsMigrationComplete() bool {
 	originals := list.Filter(replicas, func(m Member) bool { return c.HasClusterData(m) && m.IsOriginal() })
 	isMigrated := func(m Member) bool { return m.PVC.Migrated.Name != "" }
 	return etcd.HasQuorum(len(originals), voters) && slices.ContainsFunc(originals, isMigrated)
+}
+
+// IsLogOnHeldQuorum reports whether a quorum of original volumes was held together with the member, and has each entry that it has
+// applied. No leader can then overwrite those.
+func (c *Cluster) IsLogOnHeldQuorum(m Member) bool {
+	replicas, voters := c.voterReplicas()
+	holders := list.Filter(replicas, func(other Member) bool {
+		wasHeldTogether := other.IsHeld() && other.IsOriginal() && other.Provenance().ConcernsCluster()
+		return wasHeldTogether && m.Agent.Database != nil && other.Agent.Log != nil && other.Agent.Log.Index >= m.Agent.Database.Index
+	})
+	return etcd.HasQuorum(len(holders), voters)
 }
