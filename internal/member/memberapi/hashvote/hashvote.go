@@ -20,7 +20,8 @@ type Voter interface {
 type Comparison[V Voter] struct {
 	memberapi.KeysHash
 	MembersByHash map[uint32][]V
-	// Repeated is true if a later comparison exists, but lacks the hash of a member that this one outvoted.
+	// Repeated is true if a later round was requested, but lacks the hash of a member that this one outvoted. A compaction does not
+	// count: etcd skips its hash if the previous one is still running.
 	Repeated bool
 }
 
@@ -65,7 +66,7 @@ func Conclusive[V Voter](comparisons []Comparison[V], reporting, voters int) (ke
 		if len(kept) > 0 && len(comparison.MembersByHash) == 1 {
 			last := &kept[len(kept)-1]
 			if minority, _ := last.Minority(voters); !comparison.AllAgree(listIDs(minority)) {
-				last.Repeated = true
+				last.Repeated = last.Repeated || comparison.Round > 0
 				continue
 			}
 		}
