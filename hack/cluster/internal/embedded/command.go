@@ -43,7 +43,7 @@ func (w *podWorker) buildCommand(ctx context.Context, c *corev1.Container) (*exe
 	}
 	mounts := map[string]string{c.TerminationMessagePath: w.terminationLog(c.Name)}
 	for _, m := range c.VolumeMounts {
-		mounts[path.Clean(m.MountPath)] = filepath.Join(w.volumePath(m.Name), m.SubPath)
+		mounts[path.Clean(m.MountPath)] = filepath.Join(w.mountedPath(m.Name), m.SubPath)
 	}
 	cmd := exec.CommandContext(ctx, binary)
 	cmd.Dir = w.dir

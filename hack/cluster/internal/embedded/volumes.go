@@ -8,6 +8,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -23,6 +24,16 @@ import (
 const tokenLifetime = 365 * 24 * time.Hour
 
 func (w *podWorker) volumePath(name string) string { return filepath.Join(w.dir, "volumes", name) }
+
+// mountedPath returns where a process finds a volume. It resolves the link of a PVC, because the backup program takes the first
+// directory of a store's path for its mount point, and follows no link out of that.
+func (w *podWorker) mountedPath(name string) string {
+	isPVC := slices.ContainsFunc(w.pod().Spec.Volumes, func(v corev1.Volume) bool { return v.Name == name && v.PersistentVolumeClaim != nil })
+	if resolved, err := filepath.EvalSymlinks(w.volumePath(name)); isPVC && err == nil {
+		return resolved
+	}
+	return w.volumePath(name)
+}
 
 func (w *podWorker) kubeconfigPath() string { return filepath.Join(w.dir, "kubeconfig") }
 
