@@ -102,7 +102,7 @@ func (s Summary) formatQuorum() string {
 		return "not reported yet"
 	case s.quorumCondition.Status == metav1.ConditionUnknown: // Without an answer from etcd, the counts and the leader say nothing.
 		return "Unknown. " + s.quorumCondition.Message
-	case s.quorumCondition.Reason == string(reason.MemberNotReady):
+	case s.quorumCondition.Reason == string(reason.MemberNotReady), s.quorumCondition.Reason == string(reason.CheckingColdStart):
 		return s.quorumCondition.Message
 	case s.Leader == "":
 		return s.Quorum + " voters are healthy; there is no leader"
