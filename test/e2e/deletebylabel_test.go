@@ -141,12 +141,10 @@ func testDeleteByLabelRescue(t *testing.T) {
 	guide, err := os.ReadFile(testEnv.repoPath("docs", "volumes.md"))
 	must(t, err)
 	page, dir := ns.loadDocPage("docs/volumes.md"), t.TempDir()
-	for _, text := range strings.Split(string(guide), "```sh\n")[1:] {
-		if block, _, _ := strings.Cut(text, "```"); strings.Contains(block, "volumes.txt") {
-			if out, err := page.runShell(fmt.Sprintf("cd %q\n%s", dir, block)); err != nil {
-				t.Fatalf("%v\n%s\n%s", err, block, out)
-			}
-		}
+	_, section, _ := strings.Cut(string(guide), "### If the CAs were deleted too")
+	for _, text := range strings.Split(section, "```sh\n")[1:] {
+		block, _, _ := strings.Cut(text, "```")
+		page.runIn(dir, block)
 	}
 	if current := memberIDs(c.waitForReady()); !maps.Equal(current, before) {
 		promise.Broken(t, "the members were %v, and are %v", before, current)

@@ -17,7 +17,7 @@ import (
 // TestDownloadBackup verifies that an encrypted backup can be compared with its cluster, and downloaded after the
 // cluster was deleted. Damaged data leaves no file.
 func TestDownloadBackup(t *testing.T) {
-	tier.Declare(t, 40*tier.Seconds)
+	tier.Declare(t, 40*tier.Seconds, tier.Browser)
 	t.Parallel()
 	ns := newNamespace(t)
 	key, err := age.GenerateX25519Identity()

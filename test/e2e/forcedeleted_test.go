@@ -83,7 +83,10 @@ func TestForceDeleted(t *testing.T) {
 // recordForceDeleteResult appends a line to .images/forcedelete.jsonl for make bench.
 func recordForceDeleteResult(t *testing.T, lostWrites, replacedMembers int) {
 	t.Helper()
-	file, err := os.OpenFile(testEnv.repoPath(filepath.Join(".images", "forcedelete.jsonl")), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
+	dir := testEnv.repoPath(".images")
+	must(t, os.MkdirAll(dir, 0o750)) // The embedded Kubernetes builds no images.
+
+	file, err := os.OpenFile(filepath.Join(dir, "forcedelete.jsonl"), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
 	if err == nil {
 		_, err = fmt.Fprintf(file, "{\"lost\": %d, \"replaced\": %d}\n", lostWrites, replacedMembers)
 		err = errors.Join(err, file.Close())
