@@ -2,7 +2,7 @@ version: "2"
 
 run:
   allow-serial-runners: true # two checkouts may be linted at once: one waits
-  build-tags: [docker, e2e, envtest, goproxy, gotestsum, helm, kubernetes, lines, page, powercuts, prometheus, stores]
+  build-tags: [docker, e2e, envtest, explore, goproxy, gotestsum, helm, kubernetes, lines, page, powercuts, prometheus, stores]
 
 linters:
   default: none

@@ -16,6 +16,7 @@ const (
 
 var (
 	envtest  = []string{"envtest"}
+	explore  = []string{"explore"}
 	apiDirs  = []string{"controllers", "test/api", "cmd/backup"}
 	fleetDir = []string{"test/fleet"}
 
@@ -34,8 +35,8 @@ var unitSelections = []selection{
 	{name: "checker", stage: "test-unit", module: "test/linearizability"},
 	{name: "cluster-short", stage: "test-slow", module: "hack/cluster", dirs: clusterToolDirs},
 	{name: "cluster-unit", stage: "test-unit", module: "hack/cluster", dirs: clusterToolDirs},
-	{name: "simulator", stage: "test-simulator", dirs: []string{simulatorDir}},
-	{name: "simulator-short", stage: "test-simulator-short", dirs: []string{simulatorDir}, includes: not(isNamed("Mutants"))},
+	{name: "simulator", stage: "test-simulator", tags: explore, dirs: []string{simulatorDir}},
+	{name: "simulator-short", stage: "test-simulator-short", tags: explore, dirs: []string{simulatorDir}, includes: not(isNamed("Mutants"))},
 	{name: "race", stage: "test-race", tags: envtest, dirs: []string{"internal/member", "cmd/member", "controllers"}, includes: not(has(tier.FullSpeed))},
 	{name: "race-all", stage: "soak-race", tags: envtest, dirs: []string{"internal", "controllers"}, includes: not(has(tier.FullSpeed))},
 }

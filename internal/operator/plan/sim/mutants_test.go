@@ -312,7 +312,7 @@ var mutants = []mutant{
 		`if planted("ignores-a-late-answer") { return gravest(recorded) }; finding := gravest(recorded, c.compareWithStore(`,
 		"-members 1 -faults 2 -changes 1 -reverts -archives", "it has served older data, and does not say so"},
 	{"copies-do-not-ask-the-store", "state/finding.go",
-		`FindingCopied && !c.AwaitsStore()`, `FindingCopied && (!c.AwaitsStore() || planted("copies-do-not-ask-the-store"))`,
+		`isHeldAsCopies && !c.AwaitsStore()`, `isHeldAsCopies && (!c.AwaitsStore() || planted("copies-do-not-ask-the-store"))`,
 		"-members 1 -faults 2 -changes 1 -reverts -archives", "although newer data is known"},
 	{"later-term-survives", "recovery/survivor_choice.go",
 		`|| s.wentBackInTime(m) {`, `|| s.wentBackInTime(m) && !planted("later-term-survives") {`,

@@ -15,8 +15,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/quorate/quorate/test/promise"
 )
 
 // plannerDir is the directory of package plan, relative to this package.
@@ -33,65 +31,11 @@ func planted(name string) bool { return enabledMutant == name }
 `
 
 // TestMutantRowsMatchSource verifies that the text to replace occurs exactly once for every row of the mutant tables.
-// It compiles nothing, so it also runs with -short.
+// It compiles nothing, so it runs in every tier.
 func TestMutantRowsMatchSource(t *testing.T) {
 	t.Parallel()
 	if _, err := applyMutants(); err != nil {
 		t.Errorf("update these rows to match the planner's source:\n%v", err)
-	}
-}
-
-// TestMutantsAreCaught verifies that the model checker detects each mutant, in a scenario in which the unchanged
-// planner has no violation.
-func TestMutantsAreCaught(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles and runs mutants of the planner")
-	}
-	t.Parallel()
-	binary := plant(t, "build", "./explore")
-	baselineChecked := map[string]bool{}
-	for _, m := range append(mutants, modelMutants...) {
-		if m.scenario == "" {
-			continue
-		}
-		t.Run(m.name, func(t *testing.T) {
-			if m.file != "" && !baselineChecked[m.scenario] {
-				baselineChecked[m.scenario] = true
-				if out, violated := runExplore(t, binary, "", m.scenario); violated {
-					promise.Broken(t, "without a mutant, %s:\n%s", m.scenario, out)
-				}
-			}
-			out, violated := runExplore(t, binary, m.name, m.scenario)
-			counterexample, _, _ := strings.Cut(out, "\n\nTo keep it")
-			switch {
-			case !violated:
-				t.Errorf("the mutant was not detected: explore %s\n%s", m.scenario, out)
-			case !strings.Contains(counterexample, m.wantOutput):
-				t.Errorf("the counterexample does not contain %q:\n%s", m.wantOutput, counterexample)
-			default:
-				t.Log(m.wantOutput)
-			}
-		})
-	}
-}
-
-// TestStoriesCatchMutants verifies that each story mutant fails a story that passes with the unchanged planner.
-func TestStoriesCatchMutants(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles and runs mutants of the planner")
-	}
-	t.Parallel()
-	binary := plant(t, "test", "-c", plannerDir)
-	for _, m := range storyMutants {
-		if out, failed := runStories(binary, "", m.scenario); failed {
-			t.Fatalf("without a mutant:\n%s", out)
-		}
-		switch out, failed := runStories(binary, m.name, m.scenario); {
-		case !failed:
-			t.Errorf("%s was not detected by the story file %s", m.name, m.scenario)
-		case !strings.Contains(out, m.wantOutput):
-			t.Errorf("%s: the failure does not contain %q:\n%s", m.name, m.wantOutput, out)
-		}
 	}
 }
 

@@ -3,56 +3,7 @@ package sim
 import (
 	"slices"
 	"testing"
-	"time"
-
-	"github.com/quorate/quorate/test/promise"
 )
-
-// TestEveryHistory verifies that no trace of the standard scenarios violates an invariant, that the cluster converges
-// to the spec once faults stop, and that every modeled action is decided at least once.
-func TestEveryHistory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("make test-simulator runs the explorations")
-	}
-	t.Parallel()
-	start := time.Now()
-	actions := map[string]int{}
-	states := 0
-	for _, s := range StandardScenarios() {
-		r := Explore(s.Options)
-		if r.Counterexample != "" {
-			promise.Broken(t, "%s:\n%s", s.Name, r.Counterexample)
-			t.FailNow()
-		}
-		t.Logf("%8d states, at most %3d steps away: %s", r.States, r.Depth, s.Name)
-		states += r.States
-		for action, count := range r.Actions {
-			actions[action] += count
-		}
-	}
-	t.Logf("%8d states in %v", states, time.Since(start).Round(time.Millisecond))
-	for k, name := range kindNames {
-		if opKind(k) != opNone && actions[name] == 0 {
-			t.Errorf("%s was never decided: the exploration does not see that rule", name)
-		}
-	}
-}
-
-// TestRandomHistories verifies that random walks through larger models find no violation. The seed is fixed.
-func TestRandomHistories(t *testing.T) {
-	if testing.Short() {
-		t.Skip("make test-simulator runs the explorations")
-	}
-	t.Parallel()
-	for _, s := range WalkScenarios() {
-		r := Walk(s.Options, 1, 60, 250)
-		if r.Counterexample != "" {
-			promise.Broken(t, "%s:\n%s", s.Name, r.Counterexample)
-			t.FailNow()
-		}
-		t.Logf("%8d states: %s", r.States, s.Name)
-	}
-}
 
 // TestWalksRepeat verifies that the seed determines a walk, so that a printed seed reproduces a counterexample.
 func TestWalksRepeat(t *testing.T) {
