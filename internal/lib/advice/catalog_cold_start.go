@@ -6,9 +6,9 @@ var (
 		plugin("restore {cluster}"), see("docs/cold-start.md#choose"))
 	RestoreNewest = define("RestoreNewest",
 		"To make this cluster current, first hibernate any other site that serves it. Then restore the newest state from its store",
-		plugin("restore {cluster}"), deletes("the writes that only these volumes have, once the old PVCs expire"), see("docs/cold-start.md#choose"))
+		plugin("restore {cluster}"), deletes(writesOfVolumes), see("docs/cold-start.md#choose"))
 	RestoreSuccessor = define("RestoreSuccessor", "To continue with the data of {successor} here, first hibernate that cluster. Then restore its newest state",
-		plugin("restore {cluster} --from {successor}"), deletes("the writes that only these volumes have, once the old PVCs expire"), see("docs/cold-start.md#choose"))
+		plugin("restore {cluster} --from {successor}"), deletes(writesOfVolumes), see("docs/cold-start.md#choose"))
 	AcceptVolumes = define("AcceptVolumes", "To continue with these volumes, start a new timeline on them",
 		plugin("restore {cluster} --survivor"), deletes("the writes that the most complete volume lacks"), see("docs/cold-start.md#choose"))
 	KeepMostCompleteLog = define("KeepMostCompleteLog", "To keep all writes, start a new timeline from the member that has them",
@@ -18,7 +18,8 @@ var (
 	ExcludeSuccessorByAnnotation = define("ExcludeSuccessorByAnnotation", excludeSuccessor+", and exclude it. This cluster keeps its ID and its data",
 		annotateCluster("exclude={timelines...}"), deletes(writesOfSuccessor))
 
-	DeclareMigration = define("DeclareMigration", "If you made the copies after the hibernation, declare that. The cluster keeps its ID, its revisions and these PVCs",
+	DeclareMigration = define("DeclareMigration",
+		"If you made the copies after the hibernation, declare that. The cluster keeps its ID, its revisions and these PVCs",
 		annotateCluster("volumes-migrated={hibernation}"), see("docs/volumes.md#migrate-a-hibernated-cluster"))
 	RepeatMigration = define("RepeatMigration", "To keep the cluster's ID, hibernate it again. Give all members volumes with the data from the "+
 		"hibernation, and wake it with --volumes-migrated", plugin("hibernate {cluster}"), see("docs/volumes.md#migrate-a-hibernated-cluster"))
@@ -34,5 +35,6 @@ var (
 
 const (
 	excludeSuccessor  = "If that timeline is not wanted, delete its cluster with the PVCs"
+	writesOfVolumes   = "the writes that only these volumes have, once the old PVCs expire"
 	writesOfSuccessor = "the writes that only that timeline has"
 )

@@ -22,8 +22,7 @@ func RecordFinding(c *state.Cluster) *decision.Decision {
 		return nil // The timeline is about to end.
 	}
 
-	finding, request := c.JudgeData(), c.RestoreRequest
-	isRequested := request != nil && request.FromSurvivor && !c.IsRestoreCompleted(request) && c.HasQuorum()
+	finding, isRequested := c.JudgeData(), isStopRequested(c)
 	if isRequested {
 		finding = stopForRecovery(c, finding)
 	}
@@ -48,6 +47,12 @@ func RecordFinding(c *state.Cluster) *decision.Decision {
 		d.Action = onlyBehindClosedGates(c, d.Action.(action.RecordFinding))
 	}
 	return d
+}
+
+// isStopRequested reports whether the user wants a new timeline from members that have a quorum.
+func isStopRequested(c *state.Cluster) bool {
+	request := c.RestoreRequest
+	return request != nil && request.FromSurvivor && !c.IsRestoreCompleted(request) && c.HasQuorum()
 }
 
 // onlyBehindClosedGates makes the agents reject a finding if a gate has opened by itself since the observation.
@@ -93,22 +98,23 @@ func clearFindings(c *state.Cluster) *decision.Decision {
 		return nil
 	}
 
-	// A member that was held on older data has entries that conflict with those of the volumes that have come back. After a
-	// migration, none has come back.
-	isOutdated := func(m state.Member) bool {
-		own := m.Provenance().Finding
-		if isOnlyCopied(own) && c.IsMigrationComplete() && c.IsLogOnHeldQuorum(m) {
-			return false
-		}
-		return own.Holds() && !own.Alone && (own.Kind == memberapi.FindingCopied || own.Kind == memberapi.FindingBehind)
-	}
-	if outdated := list.Filter(released, isOutdated); len(outdated) > 0 {
+	if outdated := list.Filter(released, func(m state.Member) bool { return hasConflictingLog(c, m) }); len(outdated) > 0 {
 		alone := &memberapi.Finding{Kind: memberapi.FindingBehind, Witness: memberapi.WitnessVolumes, Alone: true}
 		return writeFinding(outdated, alone, reason.ReplacingMember, fmt.Sprintf(
 			"A quorum of members has the newest data again. %s was held on older data, and is replaced.", joinNames(outdated)))
 	}
 	return writeFinding(released, nil, reason.CheckingColdStart, fmt.Sprintf(
 		"The cause for which the data of %s was held back is gone. Checking the data again.", joinNames(released)))
+}
+
+// hasConflictingLog reports whether a member whose finding has ended was held on older data. Its entries then conflict with those of
+// the volumes that have come back. After a migration, none has come back.
+func hasConflictingLog(c *state.Cluster, m state.Member) bool {
+	own := m.Provenance().Finding
+	if isOnlyCopied(own) && c.IsMigrationComplete() && c.IsLogOnHeldQuorum(m) {
+		return false
+	}
+	return own.Holds() && !own.Alone && (own.Kind == memberapi.FindingCopied || own.Kind == memberapi.FindingBehind)
 }
 
 // isOnlyCopied reports whether a finding, which may be nil, says no more than that the volumes are copies.

@@ -102,9 +102,7 @@ func (s *State) normalizeColdStart() {
 		case !n.isAgentUp() || n.halted || n.isHeld():
 			n.gate = gate{state: gateClosed, isStartPending: s.couldVoteAsCopy(n)}
 			s.forgetStart(i)
-			if c.migration.hasWoken || s.scope == scopeStory { // Nothing else reads it.
-				n.writesAtStop = n.data.writes + 1
-			}
+			s.recordLastStop(n)
 		case n.gate.isOpen() || !s.hasLeader() || !n.isUp():
 		default:
 			if n.gate.confirmed == 0 && n.joined && s.hasLeadersLog(n) {

@@ -35,6 +35,13 @@ func (n *node) migratedPV() uint8 {
 	return n.migrated.pv
 }
 
+// recordLastStop models memberapi.LastStop. Only a migration reads it, so other explorations do without these states.
+func (s *State) recordLastStop(n *node) {
+	if s.cold.migration.hasWoken || s.scope == scopeStory {
+		n.writesAtStop = n.data.writes + 1
+	}
+}
+
 // copyVolume gives ordinal i its present data on another PersistentVolume.
 func (s *State) copyVolume(i int) bool { return s.mountCopy(i, s.nodes[i].storeVolume()) }
 
