@@ -77,7 +77,7 @@ var admissionCases = []admissionCase{
 
 // TestAdmissionAgrees verifies that admission.Checker correctly predicts whether Kubernetes accepts replacement pods.
 func TestAdmissionAgrees(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 28*tier.Seconds)
 	t.Parallel()
 	for _, tc := range admissionCases {
 		t.Run(tc.name, func(t *testing.T) {

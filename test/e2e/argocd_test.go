@@ -24,7 +24,7 @@ import (
 
 // TestArgoCD syncs, upgrades and deletes Applications with Argo CD's real controller, which prunes and deletes in the foreground.
 func TestArgoCD(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.ArgoCD)
+	tier.Declare(t, 52*tier.Seconds, tier.ArgoCD)
 	t.Parallel()
 	crds := testEnv.repoPath("bin/.argocd/crds")
 	files := "--filename=" + crds + "/application-crd.yaml," + crds + "/appproject-crd.yaml"

@@ -17,7 +17,7 @@ import (
 // TestBackupAuthor verifies that the permission to create EtcdBackups can neither export the data of an external etcd, nor delete
 // the backups of a schedule.
 func TestBackupAuthor(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 27*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	s.apply(s.storeManifest("main", protectedByKeys), s.storeManifest("scratch"), clusterManifest("storeName: main"))

@@ -57,7 +57,7 @@ func TestManualBackupIsProtected(t *testing.T) {
 // TestKeyRotation verifies that no backup is lost when a store gets keys, and when those are rotated. The schedule backs up at
 // once each time. A backup from before the keys is used only with consent.
 func TestKeyRotation(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 115*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	protectedStore, etcdCluster := s.storeManifest("main", protectedByKeys), clusterManifest("storeName: main", continueFromStore)

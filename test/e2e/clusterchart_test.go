@@ -136,7 +136,7 @@ func TestClusterChartRootPassword(t *testing.T) {
 
 // TestClusterChartProduction runs the Helm commands and the checklist of docs/production.md.
 func TestClusterChartProduction(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server, tier.Helm)
+	tier.Declare(t, 19*tier.Seconds, tier.S3Server, tier.Helm)
 	t.Parallel()
 	s, guide, dir := installProductionChart(t)
 	s.writeKeysWith(s.waitForUser("orders").dial(0), "/orders", 10)

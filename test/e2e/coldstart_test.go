@@ -235,7 +235,7 @@ func (c *cluster) assertNewTimeline(lost lostWrites) {
 // TestColdStartWithoutWitnesses verifies that members which all restart serve within 30 seconds while the operator or the store
 // is down. They keep their cluster ID and revisions, and need nobody afterwards.
 func TestColdStartWithoutWitnesses(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 115*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	for name, takeAway := range map[string]func(*site, *operator) (bringBack func()){
 		"operator": func(_ *site, op *operator) func() {

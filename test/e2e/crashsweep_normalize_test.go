@@ -15,7 +15,7 @@ import (
 // TestNormalizeIDs verifies that normalizeObjects treats all IDs alike, including an ID that has only digits or looks
 // like a number with an exponent.
 func TestNormalizeIDs(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 1*tier.Seconds)
 	t.Parallel()
 	normalizePVC := func(clusterID, member string) map[string][]string {
 		return normalizeObjects([]client.Object{&corev1.PersistentVolumeClaim{

@@ -21,7 +21,7 @@ import (
 // TestDelete verifies that volumes outlive the EtcdCluster by default, and that the same manifest finds its data
 // again. With whenDeleted: Delete, the volumes are deleted.
 func TestDelete(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 37*tier.Seconds)
 	t.Parallel()
 	t.Run("retain", testDeleteRetainsVolumes)
 	t.Run("delete", testDeleteRemovesVolumes)
@@ -115,7 +115,7 @@ func (ns *namespace) checkNoSecrets(ctx context.Context, cluster string) error {
 // TestUninstall verifies that clusters keep serving after the operator and its RBAC objects are removed, and that they
 // and their namespace can still be deleted.
 func TestUninstall(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 39*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator()

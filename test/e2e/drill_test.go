@@ -23,7 +23,7 @@ import (
 // reports the duration, and deletes the cluster. The drill fails with an explanation if the stored data is damaged, or
 // if data and manifest were replaced by another backup.
 func TestDrill(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 25*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	ns := newNamespace(t)
 	st := ns.startStore("store")

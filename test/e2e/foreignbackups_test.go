@@ -18,7 +18,7 @@ import (
 // by UID. A cluster that is re-created without its volumes is a different cluster: a restore by location lists both
 // timelines and requires a choice.
 func TestForeignBackups(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 29*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	ns, otherNS := newNamespace(t), newNamespace(t)
 	st := ns.startStore("store")

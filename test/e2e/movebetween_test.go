@@ -32,7 +32,7 @@ import (
 //
 // The test is not parallel, because it points testEnv at one Kubernetes or the other.
 func TestMoveBetweenKubernetes(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Loopback, tier.S3Server)
+	tier.Declare(t, 97*tier.Seconds, tier.Loopback, tier.S3Server)
 	s := newSite(t)
 	manifests := []string{s.storeManifest("main", protectedByKeys), scheduleManifest(archiveEverySecond), clusterManifest("storeName: main", continueFromStore)}
 	s.apply(manifests...)

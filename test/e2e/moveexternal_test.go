@@ -39,7 +39,7 @@ subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: importer}]
 // TestMoveExternal moves an etcd that the plugin knows only by a Secret, as a user who has rights only in the namespace. The target opens
 // only after that user has stopped the source. The manifest can be applied afterwards, and the new cluster is refused as an external source.
 func TestMoveExternal(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 32*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.applyText(importerRole)

@@ -26,7 +26,7 @@ const serverSide = "--server-side=true"
 // TestMovedSourceStaysDown verifies that Helm cannot revert a move, that each documented way on and back still works, and that --yes
 // does not give up an old etcd that has accepted writes. TestMovePolicy in test/api has the other kinds of updates.
 func TestMovedSourceStaysDown(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Helm)
+	tier.Declare(t, 105*tier.Seconds, tier.Helm)
 	t.Parallel()
 	for name, test := range map[string]func(*testing.T){
 		"undo and uninstall": testUndoAndUninstall, "subchart": testSubchartAfterRefusal, "without volumes": testScaledSourceWithoutVolumes,

@@ -74,7 +74,7 @@ func TestReplacementWouldBeRefused(t *testing.T) {
 
 // TestRestoreWouldBeRefused verifies that the member keeps serving while Kubernetes would reject a later step of a restore.
 func TestRestoreWouldBeRefused(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 25*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())

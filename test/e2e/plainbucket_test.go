@@ -18,7 +18,7 @@ import (
 // TestPlainBucketIsAChoice verifies that nothing unencrypted reaches a bucket before its store asks for that, or after its keys were
 // removed by mistake. A store with unencrypted backups continues without the choice, also after a disaster.
 func TestPlainBucketIsAChoice(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 60*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	unchosen := s.literalStoreManifest("main")

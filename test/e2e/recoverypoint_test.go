@@ -16,7 +16,7 @@ import (
 // TestRecoveryPointAndDrill verifies that the end of the archive gets from a real archiver to the plugin, that a requested drill shows there,
 // and that a change of spec.bootstrap ends these results.
 func TestRecoveryPointAndDrill(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 26*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	s.apply(s.storeManifest("main"), clusterManifest("storeName: main"), scheduleManifest(archiveEverySecond, `drill: {schedule: "0 0 29 2 *"}`))

@@ -127,7 +127,7 @@ func (c *cluster) raiseCorruptAlarm(ordinal int) {
 // TestTerminatingClaim verifies that deleting the PVC of a running pod causes an orderly replacement on a new PVC. The
 // only member of a cluster first replicates its data to an additional member.
 func TestTerminatingClaim(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 32*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	for name, size := range map[string]int32{"demo": 3, "single": 1} {

@@ -19,7 +19,7 @@ import (
 // TestRestoreOntoOldVolumes verifies that neither the plugin nor the status reports a successful restore into a new
 // cluster when the PVCs of a deleted cluster with that name still exist.
 func TestRestoreOntoOldVolumes(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 29*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())

@@ -22,7 +22,7 @@ import (
 // leader. The suite's validators compare all responses and watch events with a model of etcd and with the members' WALs.
 // The member serves the client port itself, so etcd's own runs of the suite do not cover that code.
 func TestRobustness(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Loopback)
+	tier.Declare(t, 160*tier.Seconds, tier.Loopback)
 	program := buildRobustnessProgram(t)
 	for _, workload := range []string{"etcd", "kubernetes"} {
 		t.Run(workload, func(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 // TestSampleManifests verifies that the API server accepts every sample, and that etcdcluster.yaml creates a working
 // cluster unmodified.
 func TestSampleManifests(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 16*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	files, err := filepath.Glob(testEnv.repoPath("config", "samples", "*.yaml"))

@@ -19,7 +19,7 @@ import (
 // and the deletion of a joining member's pod or PVC. Each time the cluster converges to the spec, and no write fails
 // or is lost.
 func TestScaleInterrupted(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 74*tier.Seconds)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator()

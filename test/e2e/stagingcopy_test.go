@@ -29,7 +29,7 @@ func TestStagingCopy(t *testing.T) {
 
 // TestNightlyRefresh runs the command of docs/staging.md on two nights. The copy gets the data of each day, and keeps no old PVC.
 func TestNightlyRefresh(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 37*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	production := newSite(t)
 	production.apply(production.storeManifest("production"), clusterManifest("storeName: production"))

@@ -24,7 +24,7 @@ import (
 // TestStartEmptyAsks applies one file on the first day, for other tenants, and after a disaster in a namespace with another name. Only
 // the last one asks. Its first advice brings back every write, because the schedule has archived by default, and the drill passes.
 func TestStartEmptyAsks(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 57*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	first := newSite(t)
 	backupStore, etcdCluster := first.storeManifest("main", protectedByKeys), clusterManifest("storeName: main", continueFromStore)

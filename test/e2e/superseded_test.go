@@ -28,7 +28,7 @@ import (
 // whatever Kubernetes has forgotten, and that the completed EtcdRestore does not run again. The printed command
 // continues with their data, as a new timeline.
 func TestSupersededVolumeNeverServes(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 115*tier.Seconds)
 	t.Parallel()
 	t.Run("Kubernetes goes back", func(t *testing.T) {
 		t.Parallel()

@@ -26,7 +26,7 @@ import (
 // TestTLSSettings verifies that the TLS settings reach a member, that the token of a client without a certificate outlives
 // a rollout, and that etcd's gRPC proxy works with the certificate of a password user.
 func TestTLSSettings(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 12*tier.Seconds)
 	t.Parallel()
 	const listedSuite = tls.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384
 	c := newNamespace(t).createReadyCluster("demo", 1, func(o *v1alpha1.EtcdCluster) {

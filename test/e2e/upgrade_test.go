@@ -29,7 +29,7 @@ func publishedPatch(line string, age int) string {
 // TestRestartTakesNewestPatch verifies that a cluster on a line keeps its patch until a restart is requested, and then
 // takes the newest in one rollout, without a failed write.
 func TestRestartTakesNewestPatch(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.OlderPatch)
+	tier.Declare(t, 28*tier.Seconds, tier.OlderPatch)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, withVersion(previousPatchVersion))
 	before := c.identities()

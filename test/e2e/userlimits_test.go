@@ -24,7 +24,7 @@ import (
 // TestUserLimits verifies that spec.limits bounds one user on every member and not its neighbour, that the metrics name
 // that user, and that limits are changed and removed on open connections, without a restart.
 func TestUserLimits(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 13*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createCluster("demo", 3, withAuth(v1alpha1.AuthEnabled))
 	c.create(c.newEtcdUser("noisy", v1alpha1.CredentialsCertificate, "/noisy/"), c.newEtcdUser("neighbour", v1alpha1.CredentialsPassword, "/neighbour/"))

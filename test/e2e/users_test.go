@@ -107,7 +107,7 @@ func (c *cluster) testUserDrift(admin *clientv3.Client) {
 // TestUsersRefused verifies that bad input is refused by name and changes nothing, and that an EtcdUser becomes ready
 // when the cause is fixed.
 func TestUsersRefused(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 18*tier.Seconds)
 	t.Parallel()
 	c := &cluster{newNamespace(t), "demo"}
 	assertContains(t, fmt.Sprint(testEnv.Create(callContext(t), c.newEtcdUser("empty", v1alpha1.CredentialsCertificate, ""))), "prefix must not be empty")
@@ -147,7 +147,7 @@ func TestUsersRefused(t *testing.T) {
 // TestUserDeleted verifies that deleting an EtcdUser or one of its permissions ends the affected watches on every member,
 // and no others. An EtcdUser of the same name does not make the old certificate work again.
 func TestUserDeleted(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 9*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createCluster("demo", 3, withAuth(v1alpha1.AuthEnabled))
 	c.create(c.newEtcdUser("certificate", v1alpha1.CredentialsCertificate, "/a/"), c.newEtcdUser("password", v1alpha1.CredentialsPassword, "/a/"),

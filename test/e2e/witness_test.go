@@ -25,7 +25,7 @@ import (
 // TestColdStartAsksStore verifies that an ordinary cold start gets the answer of a protected store, and leaves nothing behind. A
 // backup that was ordered meanwhile succeeds, and the archive continues.
 func TestColdStartAsksStore(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.S3Server)
+	tier.Declare(t, 18*tier.Seconds, tier.S3Server)
 	t.Parallel()
 	s := newSite(t)
 	s.apply(s.storeManifest("main", protectedByKeys), scheduleManifest(archiveEverySecond))

@@ -19,7 +19,7 @@ import (
 // TestWrongVolume verifies the case in which a user binds a future member's PVC to a volume with another member's
 // data. That volume may be the only copy, so no member starts on it, and the operator waits until the user deletes the PVC.
 func TestWrongVolume(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 19*tier.Seconds)
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "copy")
 	c := newNamespace(t).createReadyCluster("demo", 1)
