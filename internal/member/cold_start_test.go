@@ -256,8 +256,10 @@ func TestFindingAfterGateHasOpened(t *testing.T) {
 	}
 
 	coldStart(t, pods...)
-	if deadline := pods[0].report().Etcd.ColdStart.DeadlineUnix; time.Until(time.Unix(deadline, 0)) < never/2 {
-		t.Errorf("a wait of %s is reported to end at %d", never, deadline)
+	deadline, err := time.Parse(time.RFC3339, pods[0].report().Etcd.ColdStart.Deadline)
+	must(t, err)
+	if time.Until(deadline) < never/2 {
+		t.Errorf("a wait of %s is reported to end at %s", never, deadline)
 	}
 	for _, p := range pods {
 		must(t, sendFinding(p))

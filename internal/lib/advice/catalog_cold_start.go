@@ -20,9 +20,9 @@ var (
 
 	DeclareMigration = define("DeclareMigration",
 		"If you made the copies after the hibernation, declare that. The cluster keeps its ID, its revisions and these PVCs",
-		annotateCluster("volumes-migrated={hibernation}"), see("docs/volumes.md#migrate-a-hibernated-cluster"))
+		annotateCluster("volumes-migrated={hibernation}"), see("docs/hibernate.md#migrate-the-volumes"))
 	RepeatMigration = define("RepeatMigration", "To keep the cluster's ID, hibernate it again. Give all members volumes with the data from the "+
-		"hibernation, and wake it with --volumes-migrated", plugin("hibernate {cluster}"), see("docs/volumes.md#migrate-a-hibernated-cluster"))
+		"hibernation, and wake it with --volumes-migrated", plugin("hibernate {cluster}"), see("docs/hibernate.md#migrate-the-volumes"))
 	ReplaceCopy = define("ReplaceCopy", "If the copy may be older, replace {member}, which then gets the data from the others",
 		plugin("replace {cluster} {member}"), deletes("the volume of {member}"))
 	AdmitClients = define("AdmitClients", "To end the wait now, admit the clients without the check. If another site has taken over, or the volumes "+

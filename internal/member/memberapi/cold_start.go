@@ -12,9 +12,9 @@ type ColdStart struct {
 	ID string `json:"id"`
 	// Revision is the revision after the first linearizable read. It is zero until then.
 	Revision int64 `json:"revision,omitempty"`
-	// DeadlineUnix is when the member serves without the check, in seconds since 1970. It is zero until the member has had a
+	// Deadline is when the member serves without the check, in RFC 3339 format. It is empty until the member has had a
 	// leader, and if the agent does not report it.
-	DeadlineUnix int64 `json:"deadlineUnix,omitempty"`
+	Deadline string `json:"deadline,omitempty"`
 	// Admitted is true once the member serves clients, and UnixMilli is when it began to.
 	Admitted  bool  `json:"admitted,omitempty"`
 	UnixMilli int64 `json:"unixMilli,omitempty"`

@@ -80,7 +80,7 @@ func (g *startGate) setRevision(revision int64) {
 func (g *startGate) setDeadline(deadline time.Time) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.state.DeadlineUnix = deadline.Unix() + 1
+	g.state.Deadline = deadline.Add(time.Second).UTC().Format(time.RFC3339) // The format drops the fraction of a second.
 }
 
 // seal keeps a closed gate from opening, or allows that again. It returns false if the gate is open.

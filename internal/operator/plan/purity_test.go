@@ -82,7 +82,7 @@ func deepCopy(t *testing.T, observation state.Observation) state.Observation {
 // TestImports verifies that the planner imports no client, clock, logger or context.
 func TestImports(t *testing.T) {
 	allowed := []string{
-		"cmp", "fmt", "maps", "slices", "strings",
+		"cmp", "fmt", "maps", "math", "slices", "strings",
 		"github.com/quorate/quorate/api/reason",
 		"github.com/quorate/quorate/internal/member/memberapi",
 		"github.com/quorate/quorate/internal/member/memberapi/hashvote",

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/advice"
@@ -122,8 +121,8 @@ func AwaitCheck(c *state.Cluster) *decision.Decision {
 // describeDeadline says when the members serve by themselves. The others follow their leader.
 func describeDeadline(c *state.Cluster) string {
 	switch leader, _ := c.LeadingMember(); {
-	case leader.ColdStart().DeadlineUnix > 0:
-		return "The members serve without the check at " + time.Unix(leader.ColdStart().DeadlineUnix, 0).UTC().Format(time.RFC3339) + " at the latest"
+	case leader.ColdStart().Deadline != "":
+		return "The members serve without the check at " + leader.ColdStart().Deadline + " at the latest"
 	case c.HasStore:
 		return "The members serve without the check after at most three minutes"
 	default:

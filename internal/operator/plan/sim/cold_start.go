@@ -61,8 +61,8 @@ type gate struct {
 	leaderHasWaited bool
 }
 
-// gateDeadlineUnix is what every gate reports. The model has no clock.
-const gateDeadlineUnix = 1767398400
+// gateDeadline is what every gate reports. The model has no clock.
+const gateDeadline = "2026-01-03T00:00:00Z"
 
 type gateState uint8
 
@@ -316,7 +316,7 @@ func (s *State) reportColdStart(i int, n *node, r *memberapi.Report) {
 	if e, g := r.Etcd, n.gate; e != nil && g.state != gateChecked {
 		e.Ready, e.ColdStart = e.Ready && g.isOpen(), &memberapi.ColdStart{ID: startID(i), Admitted: g.isOpen()}
 		if g.confirmed != 0 {
-			e.ColdStart.Revision, e.ColdStart.DeadlineUnix = revisionAfter(g.confirmed-1), gateDeadlineUnix
+			e.ColdStart.Revision, e.ColdStart.Deadline = revisionAfter(g.confirmed-1), gateDeadline
 		}
 		if g.isOpen() {
 			e.ColdStart.UnixMilli = archiveTime(g.openedAt + 1)
