@@ -58,7 +58,7 @@ var commandValues = []any{
 	"cpu", "200m", "cpuLimit", "1", "memory", "512Mi", "memoryLimit", "1Gi", "taint", "dedicated", "pullSecret", "registry",
 	"field", "nodeSelector", "path", "topologySpreadConstraints/0", "store", "other", "backup", "demo.20260101", "time", "2026-01-01T00:00:00Z",
 	"timelines", "a1, a2", "exclude", "a1, demo.20260101", "original", "main", "newNamespace", "b", "newCluster", "demo",
-	"uid", "0b0e6f2c-5c1d-4a7e-9a52-3d8f1c6b7e90",
+	"uid", "0b0e6f2c-5c1d-4a7e-9a52-3d8f1c6b7e90", "start", "5f3a9c1e", "hibernation", "8d2b7e40",
 }
 
 // presupposedSpecs has what the README's spec must also have before Quorate gives an advice.

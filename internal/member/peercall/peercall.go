@@ -98,6 +98,9 @@ func ReadUnsignedStatus(ctx context.Context, address, path string) int {
 	return response.StatusCode
 }
 
+// IsCall reports whether a request claims to come from Call. Only Serve verifies that.
+func IsCall(r *http.Request) bool { return r.Header.Get(signatureHeader) != "" }
+
 // Serve responds with the result of answer, if a member has signed the request for this receiver.
 func (sign Signer) Serve(w http.ResponseWriter, r *http.Request, receiver string, answer func() any) {
 	signature := r.Header.Get(signatureHeader)

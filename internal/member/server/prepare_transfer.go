@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/peercall"
 )
 
 // HoldPath is the path on the probe port at which the leader asks for a hold of proposals, with POST and a signature.
@@ -69,7 +70,9 @@ func (s *Server) ServeHold(w http.ResponseWriter, r *http.Request) {
 	}
 
 	<-s.filter.HoldProposals()
-	s.peers().Serve(w, r, func() any { return struct{}{} })
+	if peercall.IsCall(r) { // A leader with an earlier agent expects an empty answer.
+		s.peers().Serve(w, r, func() any { return struct{}{} })
+	}
 }
 
 // signHold covers leader and term, so that a recorded request is useless after the transfer.

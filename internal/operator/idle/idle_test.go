@@ -19,7 +19,8 @@ func TestReportFieldsAreClassified(t *testing.T) {
 		Etcd.Clients.Plaintext Etcd.Clients.Certificates Etcd.Sending`)
 	compared := strings.Fields(`Member State Reason Message Advice Confirmed Binary AgentVersion VolumeFormat Upgrade Snapshot Log Database LocalMembers
 		Volume.ID Volume.Contents Volume.EmptyStarts Volume.RestartWouldCount Volume.Authorization Volume.UpgradeSnapshot Volume.Halted
-		Volume.Survived Volume.ForkShortfall Trust.OnDisk Trust.Loaded Trust.Control Trust.Leaves
+		Volume.Survived Volume.ForkShortfall Volume.LastStop.Revision Volume.LastStop.WrittenUnix
+		Trust.OnDisk Trust.Loaded Trust.Control Trust.Leaves
 		Etcd.ClusterID Etcd.MemberID Etcd.Leader Etcd.Stalled Etcd.IsLearner Etcd.Voters Etcd.Term Etcd.Quota Etcd.Version Etcd.Storage
 		Etcd.Downgrade Etcd.Alarms Etcd.Auth.Enabled Etcd.Auth.Revision Etcd.Isolated Etcd.Corrupt Etcd.NoSpace Etcd.NoProgress
 		Etcd.VolumeNearlyFull Etcd.Defragmenting Etcd.Defragmented Etcd.Ready Etcd.Drained Etcd.Clients.Policy Etcd.Fences Etcd.Receiving
