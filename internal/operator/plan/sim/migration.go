@@ -125,7 +125,7 @@ func (s *State) updateHibernation(o *state.Observation) {
 func withMigratedVolumes(o operation, a action.RecordMigration) operation {
 	for _, v := range a.Volumes {
 		i := ordinalOf(v.Member)
-		o.members, o.volumes[i] = o.members|1<<i, uint8(slices.Index(pvNames[i][:], v.Identity.Name))
+		o.members, o.migratedPVs[i] = o.members|1<<i, uint8(slices.Index(pvNames[i][:], v.Identity.Name))
 	}
 	return o
 }
@@ -133,7 +133,7 @@ func withMigratedVolumes(o operation, a action.RecordMigration) operation {
 // recordMigration is one write of the status.
 func (s *State) recordMigration(o operation) {
 	s.forEachVolume(o.members, func(s *State, i int) bool {
-		s.nodes[i].migrated = migratedVolume{o.volumes[i], s.nodes[i].authorizedID}
+		s.nodes[i].migrated = migratedVolume{o.migratedPVs[i], s.nodes[i].authorizedID}
 		return true
 	})
 }

@@ -282,7 +282,7 @@ var mutants = []mutant{
 	{"forgets-a-migration", "state/volume_identity.go",
 		`return m.PVC != nil && m.PVC.isOtherStorage(m.expectedVolume())`,
 		`return m.PVC != nil && m.PVC.isOtherStorage(m.expectedVolume()) && (!planted("forgets-a-migration") || m.PVC.isOtherStorage(m.Provenance().Identity))`,
-		"-members 1 -faults 3 -changes 2 -reverts -migrates", "a revision is served twice"},
+		"-members 1 -faults 3 -changes 2 -reverts -migrates", "it has served older data"},
 	{"accepts-any-later-copy", "state/migration.go",
 		`slices.Contains(c.uncheckedVolumes(h), MemberVolume{m.Name, m.volumeName()})`,
 		`(slices.Contains(c.uncheckedVolumes(h), MemberVolume{m.Name, m.volumeName()}) || planted("accepts-any-later-copy"))`,

@@ -31,6 +31,7 @@ type operation struct {
 	judgedGates    uint8               // for opRecordFinding: the gates that were closed at the decision
 	fork           fork                // for opBeginBootstrap and opForceNewCluster
 	volumes        [maxPods]uint8
+	migratedPVs    [maxPods]uint8      // for opRecordMigration: each node.pv plus one
 	epochsToDelete [3]uint8            // for opDeleteOldVolumes: a bit mask of epochs for each ordinal
 	marks          [maxPods]restoreSet // for opRecordSupersession and opLiftSupersession
 }
