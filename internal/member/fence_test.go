@@ -263,7 +263,7 @@ func TestFenceKeepsLeases(t *testing.T) {
 	if _, err := c.KeepAliveOnce(ctx, short.ID); err != nil {
 		t.Fatalf("the owner cannot renew its lease after a long fence: %v", err)
 	}
-	must(t, process.Signal(syscall.SIGSTOP))
+	process.freeze(t)
 	time.Sleep(beyondTTL)
 	must(t, process.Signal(syscall.SIGCONT))
 	start := time.Now()

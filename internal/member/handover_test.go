@@ -13,7 +13,6 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
-	"syscall"
 	"testing"
 	"time"
 
@@ -242,7 +241,7 @@ func stopLeaderOfFrozenFollowers(t *testing.T) string {
 	pods, processes := spawnFormedCluster(t, withLongElectionTimeout)
 	leader, followers := waitForLeader(t, pods)
 	for _, p := range followers {
-		must(t, processes[p].Signal(syscall.SIGSTOP))
+		processes[p].freeze(t)
 	}
 	return leader.terminateAndReadLog(processes[leader])
 }

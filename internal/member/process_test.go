@@ -9,6 +9,8 @@ import (
 	"net/rpc"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"slices"
 	"sync"
 	"syscall"
 	"testing"
@@ -171,6 +173,22 @@ func (p *process) terminate(t *testing.T) {
 	t.Helper()
 	must(t, p.Signal(syscall.SIGTERM))
 	must(t, p.Wait())
+}
+
+// freeze sends SIGSTOP and waits until it has reached every thread. On a busy machine, some go on for milliseconds.
+func (p *process) freeze(t *testing.T) {
+	t.Helper()
+	must(t, p.Signal(syscall.SIGSTOP))
+
+	mayRun := func(statusFile string) bool {
+		status, err := os.ReadFile(statusFile)
+		return err != nil || !bytes.Contains(status, []byte("T (stopped)"))
+	}
+	waitFor(t, "the process to freeze", func() bool {
+		threads, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/status", p.Pid))
+		must(t, err)
+		return len(threads) > 0 && !slices.ContainsFunc(threads, mayRun)
+	})
 }
 
 // kill sends SIGKILL and waits for the process to exit.
