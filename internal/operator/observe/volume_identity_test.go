@@ -68,7 +68,7 @@ func TestVolumeIdentity(t *testing.T) {
 		"another volume of a rare kind":       {recorded: flexVolume("1"), current: flexVolume("2"), isCopy: true},
 		"an export under a new name":          {recorded: nfs, current: nfs, isRenamed: true},
 		"an export that is provisioned again": {recorded: nfs, current: nfs, isRenamed: true, isProvisioned: true, isCopy: true},
-		"a directory under a new name":        {recorded: localVolume("a", "/d"), current: localVolume("a", "/d"), isRenamed: true},
+		"a directory under a new name":        {recorded: localVolume("a", "/d"), current: localVolume("a", "/d"), isRenamed: true, isCopy: true},
 		"that directory on another node":      {recorded: localVolume("a", "/d"), current: localVolume("b", "/d"), isRenamed: true, isCopy: true},
 		"a node with a new name":              {recorded: localVolume("a", "/d"), current: localVolume("b", "/d")},
 		"another directory":                   {recorded: localVolume("a", "/d"), current: localVolume("a", "/e"), isCopy: true},
@@ -80,7 +80,8 @@ func TestVolumeIdentity(t *testing.T) {
 		"an earlier release's export":         {recorded: "nas:/demo-0", current: nfs, isProvisioned: true},
 		"an earlier release's CSI volume":     {recorded: "csi:d/1", current: csiVolume("d", "1"), isRenamed: true},
 	} {
-		provenance := &memberapi.Provenance{Identity: memberapi.VolumeIdentity{Name: "pv", Handle: tc.recorded}}
+		original := &state.PVC{Volume: memberapi.VolumeIdentity{Name: "pv", Handle: tc.recorded}}
+		provenance := &memberapi.Provenance{Identity: original.RecordedIdentity()}
 		volume := memberapi.Volume{Contents: memberapi.ContentsData, Authorization: &memberapi.Authorization{ClusterID: 1, Formed: true}, Provenance: provenance}
 		pvc := &state.PVC{Volume: memberapi.VolumeIdentity{Name: "pv", Handle: tc.current}, IsProvisioned: tc.isProvisioned}
 		if tc.isRenamed {
@@ -90,6 +91,14 @@ func TestVolumeIdentity(t *testing.T) {
 		if got := (state.Member{PVC: pvc, Agent: &memberapi.Report{Volume: volume}}).IsCopy(); got != tc.isCopy {
 			t.Errorf("%s: %q counts as a copy of %q: %t", name, tc.current, tc.recorded, got)
 		}
+	}
+}
+
+// TestDirectoryIsRecordedAsItsPath verifies that an operator of an earlier release finds the handle that it expects.
+func TestDirectoryIsRecordedAsItsPath(t *testing.T) {
+	pvc := &state.PVC{Volume: memberapi.VolumeIdentity{Name: "pv", Handle: localVolume("a", "/d")}}
+	if got := pvc.RecordedIdentity().Handle; got != "/d" {
+		t.Errorf("the volume records the handle %q", got)
 	}
 }
 

@@ -163,7 +163,7 @@ func RecordIdentity(c *state.Cluster) *decision.Decision {
 			continue
 		}
 
-		recorded, identity := m.Provenance(), m.PVC.Volume
+		recorded, identity := m.Provenance(), m.PVC.RecordedIdentity()
 		if identity.Name == "" || identity.Name == recorded.Identity.Name && identity.Handle == "" { // The operator may not read the volume now.
 			identity = recorded.Identity
 		}
