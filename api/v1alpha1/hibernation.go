@@ -75,6 +75,11 @@ type MigratedVolume struct {
 	// +kubebuilder:validation:MaxLength=4096
 	// +optional
 	Handle string `json:"handle,omitempty"`
+
+	// The node that has the storage, if that is a directory.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	Node string `json:"node,omitempty"`
 }
 
 // ArchiveEnd says whether an archive has the last write of a stopped cluster.

@@ -1624,6 +1624,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: memberID
       type:
         scalar: string
+    - name: node
+      type:
+        scalar: string
     - name: volume
       type:
         scalar: string

@@ -4644,6 +4644,9 @@ spec:
                         memberID:
                           maxLength: 32
                           type: string
+                        node:
+                          maxLength: 253
+                          type: string
                         volume:
                           maxLength: 253
                           type: string

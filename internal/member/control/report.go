@@ -29,7 +29,7 @@ func (h *Handler) Report() memberapi.Report {
 		AgentVersion: version.Version, VolumeFormat: volume.Format, PendingStart: v.PendingStart.ID,
 	}
 	if record.ID != "" {
-		r.Volume.Provenance = &v.Provenance
+		r.Volume.Provenance, r.Volume.KeepsNode = &v.Provenance, true
 	}
 	r.Upgrade, r.Volume.UpgradeSnapshot = h.Upgrade.Status()
 	if v.State == memberapi.StateHalted {

@@ -52,6 +52,8 @@ type VolumeIdentity struct {
 	Name string `json:"name"`
 	// Handle locates the storage. It is empty if it is unknown. Only the operator interprets it.
 	Handle string `json:"handle,omitempty"`
+	// Node is set if Handle is a path on a node. It is empty if it is unknown.
+	Node string `json:"node,omitempty"`
 }
 
 // FindingKind says why data cannot be served as it is.

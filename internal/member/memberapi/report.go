@@ -85,6 +85,8 @@ type Volume struct {
 	ForkShortfall int64 `json:"forkShortfall,omitempty"`
 	// Provenance is nil if the agent cannot record one.
 	Provenance *Provenance `json:"provenance,omitempty"`
+	// KeepsNode is false for an earlier agent, which drops VolumeIdentity.Node.
+	KeepsNode bool `json:"keepsNode,omitempty"`
 	// LastStop is zero if the agent does not report it.
 	LastStop LastStop `json:"lastStop,omitzero"`
 }

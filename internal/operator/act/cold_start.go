@@ -26,7 +26,7 @@ func (a *Actor) recordMigration(ctx context.Context, s *Scope, step action.Recor
 		for _, v := range step.Volumes {
 			others := slices.DeleteFunc(record.MigratedVolumes, func(old v1alpha1.MigratedVolume) bool { return old.Member == string(v.Member) })
 			record.MigratedVolumes = append(others, v1alpha1.MigratedVolume{
-				Member: string(v.Member), MemberID: v.MemberID.String(), Volume: v.Identity.Name, Handle: v.Identity.Handle,
+				Member: string(v.Member), MemberID: v.MemberID.String(), Volume: v.Identity.Name, Handle: v.Identity.Handle, Node: v.Identity.Node,
 			})
 		}
 	})

@@ -34,7 +34,7 @@ func (o *Observer) observeVolumeIdentities(ctx context.Context, c *v1alpha1.Etcd
 		if err != nil {
 			return err
 		}
-		m.PVC.Volume.Handle, m.PVC.Migrated = findVolumeHandle(volume.Spec, m.Node), findMigratedVolume(c, m)
+		m.PVC.Volume, m.PVC.Migrated = identifyVolume(pvc.Spec.VolumeName, volume.Spec, m.Node), findMigratedVolume(c, m)
 	}
 	return nil
 }
@@ -43,24 +43,33 @@ func (o *Observer) observeVolumeIdentities(ctx context.Context, c *v1alpha1.Etcd
 func findMigratedVolume(c *v1alpha1.EtcdCluster, m state.Member) memberapi.VolumeIdentity {
 	for _, v := range c.Status.Record.MigratedVolumes {
 		if v.Member == string(m.Name) && parseMemberID(v.MemberID) == state.AuthorizedMemberID(m) {
-			return memberapi.VolumeIdentity{Name: v.Volume, Handle: v.Handle}
+			return memberapi.VolumeIdentity{Name: v.Volume, Handle: v.Handle, Node: v.Node}
 		}
 	}
 	return memberapi.VolumeIdentity{}
 }
 
-// findVolumeHandle returns the location of the storage behind a PersistentVolume that a pod on this node uses. It leaves out how the
-// storage is reached, because a new PersistentVolume for it may have other servers, Secrets or options.
-func findVolumeHandle(volume corev1.PersistentVolumeSpec, node string) string {
+// identifyVolume returns the identity of a PersistentVolume that a pod on this node uses.
+func identifyVolume(name string, volume corev1.PersistentVolumeSpec, node string) memberapi.VolumeIdentity {
+	identity := memberapi.VolumeIdentity{Name: name, Handle: findVolumeHandle(volume)}
+	if volume.Local != nil || volume.HostPath != nil {
+		identity.Node = node
+	}
+	return identity
+}
+
+// findVolumeHandle returns the location of the storage behind a PersistentVolume. It leaves out how the storage is reached, because
+// a new PersistentVolume for it may have other servers, Secrets or options.
+func findVolumeHandle(volume corev1.PersistentVolumeSpec) string {
 	switch source := volume.PersistentVolumeSource; {
 	case source == corev1.PersistentVolumeSource{}:
 		return ""
 	case source.CSI != nil:
 		return csiHandle(source.CSI.Driver, source.CSI.VolumeHandle)
 	case source.Local != nil:
-		return source.Local.Path + state.NodeSeparator + node
+		return source.Local.Path
 	case source.HostPath != nil:
-		return source.HostPath.Path + state.NodeSeparator + node
+		return source.HostPath.Path
 	case source.NFS != nil:
 		return source.NFS.Server + ":" + source.NFS.Path
 	case source.ISCSI != nil:

@@ -12,6 +12,8 @@ type MigratedVolumeApplyConfiguration struct {
 	MemberID *string `json:"memberID,omitempty"`
 	// Where the storage is, such as the ID of a disk. Not set if the operator may not read PersistentVolumes.
 	Handle *string `json:"handle,omitempty"`
+	// The node that has the storage, if that is a directory.
+	Node *string `json:"node,omitempty"`
 }
 
 // MigratedVolumeApplyConfiguration constructs a declarative configuration of the MigratedVolume type for use with
@@ -49,5 +51,13 @@ func (b *MigratedVolumeApplyConfiguration) WithMemberID(value string) *MigratedV
 // If called multiple times, the Handle field is set to the value of the last call.
 func (b *MigratedVolumeApplyConfiguration) WithHandle(value string) *MigratedVolumeApplyConfiguration {
 	b.Handle = &value
+	return b
+}
+
+// WithNode sets the Node field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Node field is set to the value of the last call.
+func (b *MigratedVolumeApplyConfiguration) WithNode(value string) *MigratedVolumeApplyConfiguration {
+	b.Node = &value
 	return b
 }

@@ -163,7 +163,10 @@ func RecordIdentity(c *state.Cluster) *decision.Decision {
 			continue
 		}
 
-		recorded, identity := m.Provenance(), m.PVC.RecordedIdentity()
+		recorded, identity := m.Provenance(), m.PVC.Volume
+		if !m.Agent.Volume.KeepsNode {
+			identity.Node = ""
+		}
 		if identity.Name == "" || identity.Name == recorded.Identity.Name && identity.Handle == "" { // The operator may not read the volume now.
 			identity = recorded.Identity
 		}

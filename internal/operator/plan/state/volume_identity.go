@@ -15,23 +15,11 @@ const (
 	CSIHandlePrefix = "csi:"
 	// UnknownSegment stands between two slashes of a CSI handle for what an in-tree volume does not say, such as its project.
 	UnknownSegment = "UNSPECIFIED"
-	// NodeSeparator stands between a path and the node that has it. Only the status records the node.
-	NodeSeparator = " on "
 )
 
 // expectedVolume returns the identity of the member's original volume, which is zero without a record.
 func (m Member) expectedVolume() memberapi.VolumeIdentity {
 	return cmp.Or(m.PVC.Migrated, m.Provenance().Identity)
-}
-
-// RecordedIdentity returns the identity that the volume itself keeps. It has no node, because the operator of an earlier release
-// would take the longer handle for a copy after a rollback.
-func (pvc *PVC) RecordedIdentity() memberapi.VolumeIdentity {
-	identity := pvc.Volume
-	if strings.HasPrefix(identity.Handle, "/") {
-		identity.Handle, _, _ = strings.Cut(identity.Handle, NodeSeparator)
-	}
-	return identity
 }
 
 // IsCopy reports whether the member's volume is known to be other storage than its original.
@@ -56,17 +44,12 @@ func (pvc *PVC) isOtherStorage(recorded memberapi.VolumeIdentity) bool {
 		return isRenamed
 	case strings.HasPrefix(recorded.Handle, CSIHandlePrefix):
 		return !slices.EqualFunc(strings.Split(recorded.Handle, "/"), strings.Split(current.Handle, "/"), isSameSegment)
-	}
-
-	recordedPlace, recordedNode, _ := strings.Cut(recorded.Handle, NodeSeparator)
-	place, node, _ := strings.Cut(current.Handle, NodeSeparator)
-	if recordedPlace != place {
+	case recorded.Handle != current.Handle:
 		return true
 	}
 
 	// A node may get another name, so it decides only between two PersistentVolumes. A provisioner can use a path again.
-	isOnSameNode := recordedNode == node && (node != "" || !strings.HasPrefix(place, "/"))
-	return isRenamed && (!isOnSameNode || pvc.IsProvisioned)
+	return isRenamed && (recorded.Node != current.Node || pvc.IsProvisioned)
 }
 
 // isSameSegment ignores the case, as Azure does.
