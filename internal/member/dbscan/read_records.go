@@ -54,13 +54,20 @@ func (s *Scanner) walkChunks(ctx context.Context, first, last int64, beforeChunk
 }
 
 // VisitRecords visits the records of the revisions from first to last, inclusive, until visit returns false. It blocks no write.
+//
+// From a commit until the next write, a concurrent transaction may still have etcd's buffer from before. It then lists the buffered
+// records a second time, after those of the database.
 func (s *Scanner) VisitRecords(first, last int64, visit func(records.Record) bool) error {
 	return s.readConcurrently(func(tx etcdline.ReadTx) {
+		var visited []byte
 		for from, end := records.RevisionKey(first), records.RevisionKey(last+1); bytes.Compare(from, end) < 0; {
 			next := findChunkEnd(tx, from, findBufferStart(tx, from, end))
 			keys, values := tx.UnsafeRange(etcdline.KeyBucket, from, next, 0)
 			for i := range keys {
-				if !visit(records.Record{Key: keys[i], Value: values[i]}) {
+				if bytes.Compare(keys[i], visited) <= 0 {
+					continue
+				}
+				if visited = keys[i]; !visit(records.Record{Key: keys[i], Value: values[i]}) {
 					return
 				}
 			}

@@ -85,3 +85,23 @@ func simulateWrites(t *testing.T, s *Scanner, writes *atomic.Int64) (stop func()
 	}()
 	return func() { stopped.Store(true); <-done }
 }
+
+// TestRecordsAreVisitedOnce reads just before and just after a commit, which leaves etcd's copy of its buffer in place.
+func TestRecordsAreVisitedOnce(t *testing.T) {
+	t.Parallel()
+	s := startScanner(t)
+	c := v3client.New(s.etcd)
+	for puts := 1; puts <= 5; puts++ {
+		_, err := c.Put(t.Context(), "key", "value")
+		must(t, err)
+
+		for range 2 {
+			visited := 0
+			must(t, s.VisitRecords(1, s.etcd.KV().Rev(), func(records.Record) bool { visited++; return true }))
+			if visited != puts {
+				t.Fatalf("after %d puts, %d records are visited", puts, visited)
+			}
+			s.etcd.Backend().ForceCommit()
+		}
+	}
+}
