@@ -66,6 +66,11 @@ type EtcdConfiguration struct {
 	// +optional
 	MaxRequestBytes *resource.Quantity `json:"maxRequestBytes,omitempty"`
 
+	// Leaves paged lists and watches that are behind to etcd's own code, which takes quadratic
+	// time for both. Default: false. Set it only if you suspect the members' answers.
+	// +optional
+	UpstreamReads bool `json:"upstreamReads,omitempty"`
+
 	// Additional etcd options, named like its command-line flags without the leading dashes,
 	// such as `max-txn-ops: "256"`. Default: none. Options that Quorate sets itself, or that
 	// have their own field, are rejected. So are options that `version` does not have, and values

@@ -18,6 +18,7 @@ import (
 
 	"github.com/quorate/quorate/internal/member"
 	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/filter"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
 )
@@ -90,9 +91,20 @@ func handleStopSignals(m *member.Member) context.Context {
 	return ctx
 }
 
+func chooseReads() filter.Reads {
+	switch {
+	case os.Getenv(memberapi.UpstreamReadsEnv) != "":
+		return filter.ReadsByEtcd
+	case os.Getenv(memberapi.TinyReadsEnv) != "":
+		return filter.ReadsInTinySteps
+	default:
+		return filter.ReadsByMember
+	}
+}
+
 // parseRunFlags parses the flags of "member run". It writes the help text to usage on request or after an invalid flag.
 func parseRunFlags(args []string, usage io.Writer) (server.Config, error) {
-	config := server.Config{Listen: server.DefaultListen()}
+	config := server.Config{Listen: server.DefaultListen(), Reads: chooseReads()}
 	flags := flag.NewFlagSet("member run", flag.ContinueOnError)
 	flags.SetOutput(usage)
 	flags.StringVar((*string)(&config.Name), "name", "", "name of this member: the pod's name")

@@ -5,6 +5,9 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/quorate/quorate/internal/member/filter"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 func TestParse(t *testing.T) {
@@ -35,6 +38,15 @@ func TestParseRefuses(t *testing.T) {
 	for _, args := range [][]string{{"--plaintext=maybe"}, {"--unknown"}, {"extra"}, {"--drain=long"}} {
 		if _, err := parseRunFlags(args, io.Discard); err == nil {
 			t.Errorf("%q was accepted", args)
+		}
+	}
+}
+
+func TestParseUpstreamReads(t *testing.T) {
+	for value, want := range map[string]filter.Reads{"": filter.ReadsByMember, "true": filter.ReadsByEtcd} {
+		t.Setenv(memberapi.UpstreamReadsEnv, value)
+		if config, err := parseRunFlags(nil, io.Discard); err != nil || config.Reads != want {
+			t.Errorf("with the value %q, the reads are %v, %v", value, config.Reads, err)
 		}
 	}
 }

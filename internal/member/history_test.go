@@ -1,9 +1,12 @@
 package member
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -132,4 +135,32 @@ func TestListWriters(t *testing.T) {
 	}
 	stranger := etcdClientWithTLS(t, m.cas.client.clientTLS("stranger"), m.pod)
 	m.requireRefused("permission denied", func() error { _, err := list(stranger, "/blue/", bluePut); return err })
+}
+
+// TestHistoryInTurn verifies that the many calls of one user delay that of another by few of them.
+func TestHistoryInTurn(t *testing.T) {
+	m := newSharedMember(t)
+	putMiB(t, m.green, "/green/key", 40)
+
+	const calls, requests = 60, `quorate_member_user_requests_total{user="blue"}`
+	ctx, cancel := context.WithCancel(m.ctx)
+	var running sync.WaitGroup
+	defer running.Wait()
+	defer cancel()
+	var served atomic.Int64
+	before := m.readMetric(requests)
+	for range calls {
+		running.Go(func() {
+			for ctx.Err() == nil {
+				_, _ = history.List(ctx, m.blue.ActiveConnection(), &pb.RangeRequest{Key: []byte("/blue/key")})
+				served.Add(1)
+			}
+		})
+	}
+	waitFor(t, "all calls of blue wait", func() bool { return m.readMetric(requests) >= before+calls })
+	servedBefore := served.Load()
+	m.succeed(history.List(ctx, m.green.ActiveConnection(), &pb.RangeRequest{Key: []byte("/green/key")}))
+	if ahead := served.Load() - servedBefore; ahead > calls/2 {
+		t.Errorf("green has waited for %d calls of blue", ahead)
+	}
 }

@@ -6,20 +6,25 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb"
 	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc"
 
 	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/filter"
 	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
 	"github.com/quorate/quorate/internal/member/filter/membudget"
 	"github.com/quorate/quorate/internal/member/server"
+	"github.com/quorate/quorate/test/tier"
 )
 
 // One list of largeKeys takes more than testReadMemory, and more than the buffers of a socket.
@@ -44,16 +49,22 @@ func listLargeKeys(ctx context.Context, c *clientv3.Client) error {
 
 // startUnreadList requests all large keys, and returns once the response has begun. finish reads the rest.
 func (c *pathClient) startUnreadList() (finish func() error) {
-	m, key, end := c.m, []byte("/blue/large/"), []byte("/blue/large0")
 	if c.path.protocol == "json" {
-		body := fmt.Sprintf(`{"key":%q,"range_end":%q}`, base64.StdEncoding.EncodeToString(key), base64.StdEncoding.EncodeToString(end))
-		response, err := c.post(m.ctx, "/v3/kv/range", strings.NewReader(body))
-		must(m.t, err)
-		m.t.Cleanup(func() { _ = response.Body.Close() })
-		return func() error { _, err := io.Copy(io.Discard, response.Body); return err }
+		body := c.startJSONList()
+		return func() error { _, err := io.Copy(io.Discard, body); return err }
 	}
 
-	return c.startUnreadCall("/etcdserverpb.KV/Range", &pb.RangeRequest{Key: key, RangeEnd: end})
+	return c.startUnreadCall("/etcdserverpb.KV/Range", &pb.RangeRequest{Key: []byte("/blue/large/"), RangeEnd: []byte("/blue/large0")})
+}
+
+// startJSONList requests all large keys, and returns the body of the response.
+func (c *pathClient) startJSONList() io.Reader {
+	m, encode := c.m, base64.StdEncoding.EncodeToString
+	body := fmt.Sprintf(`{"key":%q,"range_end":%q}`, encode([]byte("/blue/large/")), encode([]byte("/blue/large0")))
+	response, err := c.post(m.ctx, "/v3/kv/range", strings.NewReader(body))
+	must(m.t, err)
+	m.t.Cleanup(func() { _ = response.Body.Close() })
+	return response.Body
 }
 
 func (c *pathClient) startUnreadCall(method string, request *pb.RangeRequest) (finish func() error) {
@@ -187,4 +198,72 @@ func TestUnreadObserverEnds(t *testing.T) {
 			m.succeed(honest.Recv())
 		})
 	}
+}
+
+// TestSlowReaderBlocksNobody lets a client read a list that takes all memory for responses, steadily but over a slow link.
+func TestSlowReaderBlocksNobody(t *testing.T) {
+	tier.Declare(t, 15*tier.Seconds)
+	t.Parallel()
+	const services, registered = 1200, 6000
+	m := newMemberWithLargeKeys(t)
+	m.putTinyKeys("/green/services/", services)
+	m.putTinyKeys("/green/registry/", registered)
+
+	body, start := m.connectAs(clientPaths["JSON"], "root").startJSONList(), time.Now()
+	var isLinkFast atomic.Bool
+	download := make(chan error, 1)
+	go func() { download <- readSlowly(body, &isLinkFast) }()
+
+	largeList := make(chan error, 1)
+	go func() { largeList <- listLargeKeys(m.ctx, m.root) }()
+	m.requireOnlyListsWait()
+
+	list := func(prefix string, options ...clientv3.OpOption) (int, error) {
+		ctx, cancel := context.WithTimeout(m.ctx, 10*time.Second)
+		defer cancel()
+		response, err := m.green.Get(ctx, prefix, append(options, clientv3.WithPrefix())...)
+		if err != nil {
+			return 0, err
+		}
+		return len(response.Kvs), nil
+	}
+	if keys, err := list("/green/services/"); keys != services {
+		t.Errorf("a small list of many keys gets %d of them and %v", keys, err)
+	}
+	if keys, err := list("/green/registry/", clientv3.WithLimit(10)); keys != 10 {
+		t.Errorf("a small page of a long list gets %d keys and %v", keys, err)
+	}
+	if _, err := list("/blue/large/"); !errors.Is(err, rpctypes.ErrPermissionDenied) {
+		t.Errorf("a large list of forbidden keys gets %v", err)
+	}
+
+	if !testing.Short() {
+		waitFor(t, "the time after which a stalled reader is cut off", func() bool { return time.Since(start) > membudget.StallTimeout+2*filter.SweepInterval })
+	}
+	if len(largeList) > 0 {
+		t.Errorf("a large list has not waited for the download: %v", <-largeList)
+	}
+	isLinkFast.Store(true)
+	must(t, errors.Join(<-download, <-largeList))
+}
+
+func (m *sharedMember) putTinyKeys(prefix string, count int) {
+	puts := make([]clientv3.Op, count)
+	for i := range puts {
+		puts[i] = clientv3.OpPut(fmt.Sprint(prefix, i), "up")
+	}
+	for batch := range slices.Chunk(puts, 100) {
+		m.succeed(m.root.Do(m.ctx, txnOf(batch...)))
+	}
+}
+
+// readSlowly reads a body to its end, at 400 kB/s until the link is fast.
+func readSlowly(body io.Reader, isLinkFast *atomic.Bool) error {
+	for tick := time.Tick(50 * time.Millisecond); !isLinkFast.Load(); <-tick {
+		if _, err := io.CopyN(io.Discard, body, 20_000); err != nil {
+			return err
+		}
+	}
+	_, err := io.Copy(io.Discard, body)
+	return err
 }

@@ -155,3 +155,7 @@ func TestOrdinaryBatches(t *testing.T) {
 	must(t, holders.Wait())
 	must(t, session.Close())
 }
+
+func (m *sharedMember) readBlockingSeconds(user string) float64 {
+	return max(0, m.readMetric(fmt.Sprintf("quorate_member_user_blocking_seconds_total{user=%q}", user)))
+}

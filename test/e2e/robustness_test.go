@@ -4,7 +4,12 @@ package e2e
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"regexp"
 	"strconv"
 	"strings"
 	"syscall"
@@ -15,6 +20,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/names"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/test/tier"
 )
 
@@ -29,6 +36,7 @@ func TestRobustness(t *testing.T) {
 			t.Parallel()
 			c := newNamespace(t).createReadyCluster("demo", 3, withSoftSpread, func(o *v1alpha1.EtcdCluster) {
 				o.Spec.Etcd.ExtraConfig = map[string]string{"max-wals": "100"} // the validators need every entry since the bootstrap
+				o.Spec.PodTemplate.Env = []corev1.EnvVar{{Name: memberapi.TinyReadsEnv, Value: "true"}}
 				o.Spec.Maintenance.Defragmentation = v1alpha1.Defragmentation{Policy: v1alpha1.DefragmentWhenFull, MinFree: new(resource.MustParse("1Mi"))}
 			})
 			traffic := c.startRobustnessTraffic(program, workload)
@@ -44,9 +52,39 @@ func TestRobustness(t *testing.T) {
 				traffic.waitForWrites() // the member can be back before the lost writes have timed out
 			})
 			traffic.stopAndVerify()
+			c.assertCounted("quorate_member_catch_up_events_total")
+			if workload == "kubernetes" { // The other traffic lists no pages.
+				c.assertCounted("quorate_member_continued_pages_total")
+			}
 			c.assertConverged(c.waitForReady())
 		})
 	}
+}
+
+// assertCounted checks that a counter is above zero on one of the members.
+func (c *cluster) assertCounted(counter string) {
+	c.t.Helper()
+	isAboveZero := regexp.MustCompile(`(?m)^` + counter + ` [1-9].*`)
+	for _, member := range c.memberNames() {
+		if line := isAboveZero.Find(c.scrapeMember(member)); line != nil {
+			c.t.Logf("%s has %s", member, line)
+			return
+		}
+	}
+	c.t.Errorf("no member has raised %s", counter)
+}
+
+func (c *cluster) scrapeMember(member string) []byte {
+	c.t.Helper()
+	address := net.JoinHostPort(c.pod(member).Status.PodIP, strconv.Itoa(names.PortMetrics))
+	request, err := http.NewRequestWithContext(callContext(c.t), http.MethodGet, "http://"+address+"/metrics", nil)
+	must(c.t, err)
+	response, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
+	must(c.t, err)
+
+	metrics, err := io.ReadAll(response.Body)
+	must(c.t, errors.Join(err, response.Body.Close()))
+	return metrics
 }
 
 func (c *cluster) rollOutSetting() {

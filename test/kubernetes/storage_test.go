@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -46,17 +47,31 @@ func TestKubernetesStorage(t *testing.T) {
 	for _, user := range []string{"root", "user"} {
 		t.Run(user, func(t *testing.T) {
 			t.Parallel()
-			for _, test := range tests {
+			outputs := make([]string, len(tests))
+			t.Cleanup(func() { requireOwnReads(t, outputs) })
+			for i, test := range tests {
 				t.Run(test, func(t *testing.T) {
 					t.Parallel()
 					command := exec.CommandContext(t.Context(), binary, "-test.v", "-test.timeout=10m", "-test.run=^"+test+"$")
 					command.Env = append(os.Environ(), "QUORATE_TEST_USER="+user)
-					if output := run(t, command); !strings.Contains(output, "--- PASS: "+test+" ") || strings.Contains(output, "--- SKIP") {
-						t.Errorf("the test, or a part of it, did not run:\n%s", output)
+					if outputs[i] = run(t, command); !strings.Contains(outputs[i], "--- PASS: "+test+" ") || strings.Contains(outputs[i], "--- SKIP") {
+						t.Errorf("the test, or a part of it, did not run:\n%s", outputs[i])
 					}
 				})
 			}
 		})
+	}
+}
+
+// requireOwnReads checks that the members have served old watches and later pages themselves, if all tests have run.
+func requireOwnReads(t *testing.T, outputs []string) {
+	if *plainEtcd || slices.Contains(outputs, "") {
+		return
+	}
+	for _, counter := range []string{"quorate_member_catch_up_events_total", "quorate_member_continued_pages_total"} {
+		if !strings.Contains(strings.Join(outputs, ""), "counted "+counter) {
+			t.Errorf("no test has raised %s", counter)
+		}
 	}
 }
 

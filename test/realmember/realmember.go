@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member"
+	"github.com/quorate/quorate/internal/member/filter"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
 	"github.com/quorate/quorate/internal/member/server"
@@ -60,6 +61,11 @@ func StartPlaintext(ctx context.Context, dir string, size int, settings ...strin
 	return start(ctx, dir, size, server.Config{Options: settings, Plaintext: memberapi.PlaintextAnonymous}, randomNetwork)
 }
 
+// StartWithTinyReads is like Start, but watches fall behind at once, and catch up in tiny steps.
+func StartWithTinyReads(ctx context.Context, dir string, size int, settings ...string) (*Cluster, error) {
+	return start(ctx, dir, size, server.Config{Options: settings, Reads: filter.ReadsInTinySteps}, randomNetwork)
+}
+
 // StartFixed is like Start, but always uses the same addresses, so that it can start on the volumes of an earlier call.
 // The volume of a single member may name an http:// peer URL, because no member dials its own.
 func StartFixed(ctx context.Context, dir string, size int) (*Cluster, error) {
@@ -98,7 +104,7 @@ func prepare(dir string, size int, shared server.Config, chooseNetwork func() in
 		config := server.Config{
 			Name: etcd.MemberName(name), Namespace: "prod", Cluster: "demo", PeersService: "demo-peers", Dir: filepath.Join(dir, name), TLSDir: dir,
 			Listen: listen, PeerURL: "https://" + listen.Address(listen.Peer), ClientURL: "https://" + listen.Address(listen.Client),
-			Options: shared.Options, Plaintext: shared.Plaintext,
+			Options: shared.Options, Plaintext: shared.Plaintext, Reads: shared.Reads,
 			ColdStart: server.ColdStartConfig{OrdinaryWait: time.Nanosecond}, // No operator checks a cold start.
 		}
 		c.Members, c.Hosts, c.Endpoints = append(c.Members, &Member{config: config}), append(c.Hosts, listen.Host), append(c.Endpoints, config.ClientURL)

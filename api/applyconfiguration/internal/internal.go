@@ -1176,6 +1176,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: snapshotCount
       type:
         scalar: numeric
+    - name: upstreamReads
+      type:
+        scalar: boolean
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdRestore
   map:
     fields:

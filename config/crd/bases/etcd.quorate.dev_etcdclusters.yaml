@@ -1674,6 +1674,11 @@ spec:
                     x-kubernetes-validations:
                     - message: must be an integer
                       rule: type(self) == int
+                  upstreamReads:
+                    description: |-
+                      Leaves paged lists and watches that are behind to etcd's own code, which takes quadratic
+                      time for both. Default: false. Set it only if you suspect the members' answers.
+                    type: boolean
                 type: object
                 x-kubernetes-validations:
                 - message: spec.etcd.electionTimeout (1000ms when not set) must be

@@ -1,14 +1,11 @@
 package etcdline
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"iter"
 
-	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/version"
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.etcd.io/etcd/server/v3/etcdserver"
@@ -108,51 +105,16 @@ func CountKeys(ctx context.Context, e *embed.Etcd, revision int64) (int, error) 
 
 // ValueSize returns the size in bytes of a key's current value, or 0 if the key does not exist.
 func ValueSize(ctx context.Context, s *etcdserver.EtcdServer, key []byte) int64 {
-	r, err := s.KV().Range(ctx, key, nil, rangeOptions{})
-	if err != nil || len(r.KVs) == 0 {
-		return 0
+	if found := ReadKey(ctx, s, key, 0); found != nil {
+		return int64(len(found.Value))
 	}
-	return int64(len(r.KVs[0].Value))
-}
-
-// RangeSizes returns the sizes of the keys with their values in the range of a read. It reads a few at a time, and none if the range has
-// more than maxKeys. The last element is an error if the sequence is incomplete.
-func RangeSizes(ctx context.Context, s *etcdserver.EtcdServer, read *pb.RangeRequest, maxKeys int) iter.Seq2[int, error] {
-	const keysAtOnce = 4
-	return func(yield func(int, error) bool) {
-		key, end := read.Key, read.RangeEnd
-		if bytes.Equal(end, []byte{0}) { // The store has another notation for all following keys.
-			end = []byte{}
-		}
-
-		page, err := s.KV().Range(ctx, key, end, countOptions(read.Revision))
-		if err == nil && page.Count > maxKeys {
-			err = errors.New("the range has too many keys")
-		}
-
-		for isLast := false; err == nil && !isLast; {
-			if page, err = s.KV().Range(ctx, key, end, rangeOptions{Rev: read.Revision, Limit: keysAtOnce}); err != nil {
-				break
-			}
-			for i := range page.KVs {
-				if key = append(bytes.Clone(page.KVs[i].Key), 0); !yield(len(page.KVs[i].Key)+len(page.KVs[i].Value), nil) {
-					return
-				}
-			}
-			isLast = len(page.KVs) < keysAtOnce
-		}
-
-		if err != nil {
-			yield(0, err)
-		}
-	}
+	return 0
 }
 
 // FindLease returns the lease that a key had at a revision, or 0 if it had none or the revision is compacted.
 func FindLease(ctx context.Context, s *etcdserver.EtcdServer, key []byte, revision int64) int64 {
-	r, err := s.KV().Range(ctx, key, nil, rangeOptions{Rev: revision})
-	if err != nil || len(r.KVs) == 0 {
-		return 0
+	if found := ReadKey(ctx, s, key, revision); found != nil {
+		return found.Lease
 	}
-	return r.KVs[0].Lease
+	return 0
 }

@@ -38,7 +38,6 @@ var checks = []check{
 	// What separates users.
 	{"permission", (*Filter).checkPermissions},
 	{"lease-id", (*Filter).assignLeaseID},
-	{"old-watch", (*Filter).advanceWatch},
 
 	// What a move forbids.
 	{"membership", (*Filter).protectMembership},

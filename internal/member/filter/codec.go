@@ -18,6 +18,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
 	"github.com/quorate/quorate/internal/member/filter/membudget"
 )
@@ -66,7 +67,7 @@ var (
 
 // findEtcdCounter returns a counter that etcd's codec would increment.
 func findEtcdCounter(name, help string) prometheus.Counter {
-	return findEtcdMetric(prometheus.NewCounter(prometheus.CounterOpts{Name: name, Help: help}))
+	return etcdline.FindMetric(prometheus.NewCounter(prometheus.CounterOpts{Name: name, Help: help}))
 }
 
 func (codec) Name() string { return "proto" }

@@ -14,7 +14,8 @@
 //
 //   - authn finds the user of a request, and answers logins.
 //   - membudget bounds the memory of each caller.
-//   - timeshare divides the time of etcd's apply loop, and oldwatch charges it for watches that are far behind.
+//   - timeshare divides the time of etcd's apply loop.
+//   - paging and catchup serve the later pages of a list, and the watches that are behind (reads.go).
 //   - writers remembers who has written which revision.
 //
 // "Root" is a user with etcd's role root, and every admitted caller while authentication is off. A "stranger" is a caller that the

@@ -2,9 +2,11 @@ package filter
 
 import (
 	"context"
+	"errors"
 	"net"
 	"testing"
 
+	"go.etcd.io/etcd/api/v3/mvccpb"
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3rpc"
 	"go.uber.org/zap/zaptest/observer"
@@ -33,6 +35,10 @@ func (healthyMember) FindFullLog() (etcd.MemberName, bool)               { retur
 func (healthyMember) RecordLargeWrite(int64)                             {}
 
 func (healthyMember) NoteDefragmentation() {}
+
+func (healthyMember) ReadKey([]byte, int64) (*mvccpb.KeyValue, error) {
+	return nil, errors.ErrUnsupported
+}
 
 func (healthyMember) VisitRecords(int64, int64, func(records.Record) bool) error { return nil }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/mvccpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/server/v3/etcdserver"
 	"go.uber.org/zap"
@@ -22,9 +23,10 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/records"
 	"github.com/quorate/quorate/internal/member/filter/authn"
+	"github.com/quorate/quorate/internal/member/filter/catchup"
 	"github.com/quorate/quorate/internal/member/filter/membudget"
-	"github.com/quorate/quorate/internal/member/filter/oldwatch"
 	"github.com/quorate/quorate/internal/member/filter/pace"
+	"github.com/quorate/quorate/internal/member/filter/paging"
 	"github.com/quorate/quorate/internal/member/filter/writers"
 )
 
@@ -55,6 +57,8 @@ type Member interface {
 	NoteDefragmentation()
 	// VisitRecords visits the records of the revisions from first to last, inclusive, until visit returns false. It blocks no write.
 	VisitRecords(first, last int64, visit func(records.Record) bool) error
+	// ReadKey returns a key as it was at a revision, or nil. It fails if the database closes.
+	ReadKey(key []byte, revision int64) (*mvccpb.KeyValue, error)
 }
 
 // Filter checks the requests to one running etcd. It is safe for concurrent use.
@@ -66,12 +70,16 @@ type Filter struct {
 	member   Member
 	ownFence etcd.Fence
 
-	memory     *membudget.Budget
-	readGate   *membudget.ReadGate
-	readSizes  membudget.ReadSizes
-	measuring  *semaphore.Weighted // see measureList
-	oldWatches *oldwatch.Searcher
-	writers    *writers.Recorder
+	memory    *membudget.Budget
+	readGate  *membudget.ReadGate
+	readSizes membudget.ReadSizes
+	measuring *semaphore.Weighted // see measureLists
+	writers   *writers.Recorder
+
+	reads    Reads
+	database database
+	cursors  paging.Cursors
+	history  *catchup.History
 
 	loads    loadTable
 	streams  sync.Map            // set of *stream
@@ -107,6 +115,8 @@ type Config struct {
 	CallerMemory int64
 	// ReadMemory is how many bytes the responses to all callers may take before a list waits. Zero means no limit.
 	ReadMemory int64
+	// Reads says who serves long lists and old watches.
+	Reads Reads
 }
 
 // New returns the filter for an etcd that accepts certificates as users. The caller must call Sweep every SweepInterval.
@@ -116,12 +126,13 @@ func New(server *etcdserver.EtcdServer, config Config) *Filter {
 		Auth: authn.New(server, config.TokenKey, config.TokenTTL), etcd: server, member: config.Member, ownFence: config.OwnFence,
 		inFlight: semaphore.NewWeighted(maxInFlightBytes), logins: semaphore.NewWeighted(logins), anonymousLogins: semaphore.NewWeighted(logins),
 		proposals: semaphore.NewWeighted(allProposals), measuring: semaphore.NewWeighted(1),
+		reads: config.Reads, database: database{config.Member, server},
 	}
 
 	callerMemory := max(config.CallerMemory, 8*int64(server.Cfg.MaxRequestBytes))
 	f.memory = membudget.New(callerMemory, func(c *authn.Caller) *membudget.Use { return &f.loads.find(c).memory })
 	f.readGate = membudget.NewReadGate(cmp.Or(config.ReadMemory, math.MaxInt64))
-	f.oldWatches = oldwatch.NewSearcher(server, config.Member.VisitRecords, int(callerMemory/2))
+	f.history = f.newHistory()
 	f.writers = writers.NewRecorder(server, config.Member.VisitRecords)
 	return f
 }
@@ -163,7 +174,7 @@ func (f *Filter) ServeUnary(ctx context.Context, method string, message any, nex
 		return f.serveLogin(r, login)
 	}
 	defer f.observeDuration(r, time.Now())
-	response, err := f.forward(r, r.listInTurn(next))
+	response, err := f.forward(r, f.continueLists(r, r.listInTurn(next)))
 	if err != nil {
 		return nil, err
 	}
@@ -279,7 +290,7 @@ const SweepInterval = time.Second
 // Sweep ends the streams whose users have lost access, and drops the state of deleted users and idle strangers. It must not run concurrently.
 func (f *Filter) Sweep() {
 	f.memory.ForgetIdleStrangers()
-	f.oldWatches.Tick()
+	f.history.Sweep()
 	f.sweepReads()
 
 	state := f.Auth.State()

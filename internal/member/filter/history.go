@@ -2,14 +2,11 @@ package filter
 
 import (
 	"context"
-	"time"
 
-	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
 
 	"github.com/quorate/quorate/internal/lib/history"
 	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
-	"github.com/quorate/quorate/internal/member/filter/oldwatch"
 	"github.com/quorate/quorate/internal/member/filter/pace"
 )
 
@@ -44,50 +41,4 @@ func (f *Filter) ListWriters(ctx context.Context, query history.WritersQuery) ([
 		return nil, err
 	}
 	return f.writers.List(ctx, query, func(keys etcdrpc.KeyRange) bool { return requireRead(keys) == nil })
-}
-
-// advanceWatch moves the start of a new watch to its first event, and charges the user for the scans that remain.
-//
-// Affects: etcd 3.5, 3.6 and 3.7.
-// Tests: TestOldWatch/quiet_prefix.
-func (f *Filter) advanceWatch(r *request) (err error) {
-	watch, _ := r.message.(*pb.WatchRequest)
-	create := watch.GetCreateRequest()
-	if create == nil || create.StartRevision <= 0 || r.caller.Refusal != nil {
-		return nil
-	}
-
-	keys := etcdrpc.KeyRange{Key: create.Key, End: create.RangeEnd}
-	if len(keys.Key) == 0 {
-		keys.Key = []byte{0} // as in etcd
-	}
-	mayRead := func() bool { return f.Auth.RequireRead(r.caller.Name, keys) == nil }
-	create.StartRevision, err = f.oldWatches.Advance(r.describeWatch(keys), create.StartRevision, mayRead)
-	return err
-}
-
-func (r *request) describeWatch(keys etcdrpc.KeyRange) oldwatch.Request {
-	return oldwatch.Request{Context: r.ctx, User: r.caller.Name, Account: r.load.oldWatches, HasShare: r.hasShare(), Keys: keys}
-}
-
-// sendAndCharge sends a response of a watch. etcd suspends the watches of a stream that is not read, and scans for them as soon as
-// it can send again. So sendAndCharge returns only once the user has paid for that.
-//
-// Affects: etcd 3.5, 3.6 and 3.7.
-// Tests: TestOldWatch/slow_reader.
-func (s *stream) sendAndCharge(response *pb.WatchResponse) error {
-	start := time.Now()
-	if err := s.send(response); err != nil || !s.backlog.AddSend(start, time.Now()) {
-		return err
-	}
-
-	r := &request{ctx: s.Context(), caller: s.verify(), load: s.opening.load}
-	if !r.hasShare() {
-		return nil
-	}
-
-	s.mu.Lock()
-	keys, watches := s.reads[response.WatchId].keys, len(s.reads)
-	s.mu.Unlock()
-	return s.filter.oldWatches.ChargeBacklog(r.describeWatch(keys), &s.backlog, response.GetHeader().GetRevision(), watches)
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 
 	"github.com/prometheus/client_golang/prometheus"
-	dto "github.com/prometheus/client_model/go"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.uber.org/zap"
 	"google.golang.org/grpc/codes"
@@ -21,11 +20,11 @@ const jsonCopies = 3
 // firstChunkKeys is the number of keys with which etcd begins a RangeStream. It adapts the later chunks to the size of the values.
 const firstChunkKeys = 10
 
-// maxMeasuredKeys limits the work of measureList.
-const maxMeasuredKeys = 1000
+// minMeasuredKeys is how many keys measureLists reads at once, even if their values could take more than a quarter of the memory for responses.
+const minMeasuredKeys = 4
 
 // putBytes is etcd's count of the keys and values that this process has stored.
-var putBytes = findEtcdMetric(prometheus.NewGauge(prometheus.GaugeOpts{
+var putBytes = etcdline.FindMetric(prometheus.NewGauge(prometheus.GaugeOpts{
 	Name: "etcd_debugging_mvcc_total_put_size_in_bytes", Help: "The total size of put kv pairs seen by this member.",
 }))
 
@@ -38,67 +37,83 @@ func returnsKeys(method string) bool {
 }
 
 func (f *Filter) describeDatabase() membudget.Database {
-	var metric dto.Metric
-	_ = putBytes.Write(&metric) // A gauge never fails.
 	return membudget.Database{
-		BytesInUse: f.etcd.Backend().SizeInUse(), PutBytes: int64(metric.GetGauge().GetValue()), MaxValueBytes: int64(f.etcd.Cfg.MaxRequestBytes),
+		BytesInUse: f.etcd.Backend().SizeInUse(), PutBytes: int64(etcdline.ReadGauge(putBytes)), MaxValueBytes: int64(f.etcd.Cfg.MaxRequestBytes),
 	}
 }
 
 // awaitReadMemory lets a list wait while the responses in progress take too much memory. etcd builds any number of them at once.
 //
 // Affects: etcd 3.5, 3.6 and 3.7.
-// Tests: TestLargeReadsWait.
+// Tests: TestLargeReadsWait, TestSlowReaderBlocksNobody.
 func (f *Filter) awaitReadMemory(r *request) (err error) {
-	if !returnsKeys(r.method) || r.proposal.bytes > 0 {
+	lists := r.findLists()
+	if len(lists) == 0 {
 		return nil
 	}
 
-	var estimate int64
-	etcdrpc.Walk(r.message, func(part any) {
-		if read, ok := part.(*pb.RangeRequest); ok && membudget.IsList(read) {
-			estimate += f.estimateList(r, read)
-		}
-	})
-	if estimate = r.weighResponse(estimate); estimate <= membudget.SmallReadBytes {
+	r.database = f.describeDatabase()
+	estimate := r.weighResponse(f.estimateLists(r, lists))
+	if estimate <= membudget.SmallReadBytes {
 		return nil
 	}
-
 	if mayHoldUpOthers := estimate > f.readGate.Capacity()/16; mayHoldUpOthers {
 		if err := f.linearizeEarly(r); err != nil {
 			return err
 		}
 	}
-	r.reservation, err = f.readGate.Reserve(r.ctx, estimate)
+	if r.reservation = f.readGate.TryReserve(estimate); r.reservation != nil {
+		return nil
+	}
+
+	if bytes, isLight := f.measureLists(r, lists); isLight {
+		estimate = min(estimate, bytes)
+	}
+	if estimate > membudget.SmallReadBytes {
+		r.reservation, err = f.readGate.Reserve(r.ctx, estimate)
+	}
 	return err
 }
 
-func (f *Filter) estimateList(r *request, read *pb.RangeRequest) int64 {
-	r.database = f.describeDatabase()
-	estimate := f.readSizes.Estimate(read, r.database)
-	if r.method == etcdrpc.RangeStreamMethod {
-		estimate = min(estimate, firstChunkKeys*membudget.KeyCost(int(r.database.MaxValueBytes)))
+// findLists returns the lists in a request that only reads.
+func (r *request) findLists() (lists []*pb.RangeRequest) {
+	if !returnsKeys(r.method) || r.proposal.bytes > 0 {
+		return nil
 	}
 
-	if wouldWait := r.weighResponse(estimate) > f.readGate.LightBytes() && f.readGate.IsFull(); wouldWait {
-		if bytes, isLight := f.measureList(r, read); isLight {
-			return bytes
+	etcdrpc.Walk(r.message, func(part any) {
+		if read, ok := part.(*pb.RangeRequest); ok && membudget.IsList(read) {
+			lists = append(lists, read)
 		}
-	}
-	return estimate
+	})
+	return lists
 }
 
-// measureList finds out whether a list is light. The estimate of an unknown one is the whole database, also for the waiters of a lock.
-// It stops reading as soon as the list is not light, and reads for one request at a time.
-func (f *Filter) measureList(r *request, read *pb.RangeRequest) (bytes int64, isLight bool) {
+func (f *Filter) estimateLists(r *request, lists []*pb.RangeRequest) (bytes int64) {
+	for _, read := range lists {
+		bytes += f.readSizes.Estimate(read, r.database)
+	}
+	if r.method == etcdrpc.RangeStreamMethod {
+		return min(bytes, firstChunkKeys*membudget.KeyCost(int(r.database.MaxValueBytes)))
+	}
+	return bytes
+}
+
+// measureLists finds out whether the lists of a request are light. The estimate of an unknown one is the whole database, also for the
+// waiters of a lock. It stops reading as soon as they are not light, and reads for one request at a time.
+func (f *Filter) measureLists(r *request, lists []*pb.RangeRequest) (bytes int64, isLight bool) {
 	if f.measuring.Acquire(r.ctx, 1) != nil {
 		return 0, false
 	}
 	defer f.measuring.Release(1)
 
-	for size, err := range etcdline.RangeSizes(r.ctx, f.etcd, read, maxMeasuredKeys) {
-		if bytes += membudget.KeyCost(size); err != nil || r.weighResponse(bytes) > f.readGate.LightBytes() {
-			return 0, false
+	light := f.readGate.LightBytes()
+	keysAtOnce := max(minMeasuredKeys, f.readGate.Capacity()/4/r.database.MaxValueBytes)
+	for _, read := range lists {
+		for size, err := range etcdline.RangeSizes(r.ctx, f.etcd, read, keysAtOnce, light/membudget.KeyCost(0)) {
+			if bytes += r.weighResponse(membudget.KeyCost(size)); err != nil || bytes > light {
+				return 0, false
+			}
 		}
 	}
 	return bytes, true

@@ -27,9 +27,11 @@ func (f *Filter) serveLogin(r *request, login *pb.AuthenticateRequest) (*pb.Auth
 }
 
 // newHeader returns the header for a response that the filter gives in etcd's place.
-func (f *Filter) newHeader() *pb.ResponseHeader {
+func (f *Filter) newHeader() *pb.ResponseHeader { return f.newHeaderAt(f.etcd.KV().Rev()) }
+
+func (f *Filter) newHeaderAt(revision int64) *pb.ResponseHeader {
 	return &pb.ResponseHeader{
-		ClusterId: uint64(f.etcd.Cluster().ID()), MemberId: uint64(etcdline.MemberID(f.etcd)), Revision: f.etcd.KV().Rev(), RaftTerm: f.etcd.Term(),
+		ClusterId: uint64(f.etcd.Cluster().ID()), MemberId: uint64(etcdline.MemberID(f.etcd)), Revision: revision, RaftTerm: f.etcd.Term(),
 	}
 }
 

@@ -1,8 +1,6 @@
 package filter
 
 import (
-	"errors"
-
 	"github.com/prometheus/client_golang/prometheus"
 )
 
@@ -26,16 +24,11 @@ var (
 		Name: "quorate_member_request_duration_seconds", Help: "Time that etcd took for a read or a write of keys. It excludes waits for a limit.",
 		Buckets: prometheus.ExponentialBuckets(0.00025, 2, 16),
 	}, []string{"kind"})
+	continuedPages = prometheus.NewCounter(prometheus.CounterOpts{
+		Name: "quorate_member_continued_pages_total", Help: "Pages of lists that this member has served without counting the remaining keys again.",
+	})
 )
 
 func init() {
-	prometheus.MustRegister(requestsTotal, writtenBytesTotal, blockingSecondsTotal, openWatches, refusalsTotal, requestDuration)
-}
-
-// findEtcdMetric returns a metric that etcd has registered but does not export. It is described by one with the same name and help.
-func findEtcdMetric[Metric prometheus.Collector](like Metric) Metric {
-	if registered, ok := errors.AsType[prometheus.AlreadyRegisteredError](prometheus.Register(like)); ok {
-		return registered.ExistingCollector.(Metric)
-	}
-	return like
+	prometheus.MustRegister(requestsTotal, writtenBytesTotal, blockingSecondsTotal, openWatches, refusalsTotal, requestDuration, continuedPages)
 }

@@ -72,13 +72,14 @@ var audiences = map[string]audience{
 
 // checkPermissions refuses the methods that are for root, and the writes that etcd would deny only after storing them in
 // the log of every member. Before 3.7, a transaction with a denied read would even make the members diverge, as in checkPastReads.
+// It also refuses a list here, because its wait for memory would show how much the forbidden range holds.
 func (f *Filter) checkPermissions(r *request) error {
 	switch {
 	case r.caller.IsRoot:
 		return nil
 	case audiences[r.method] < anyUser:
 		return f.Auth.ConfirmDenial(r.ctx, func() error { return f.Auth.RequireRoot(r.caller.Name) })
-	case r.proposal.bytes > 0, r.method == history.Method: // etcd does not see the latter.
+	case r.proposal.bytes > 0, len(r.findLists()) > 0, r.method == history.Method: // etcd does not see the last.
 		return f.Auth.ConfirmDenial(r.ctx, func() error { return f.Auth.RequireAccess(r.caller.Name, listAccesses(r.message)...) })
 	default:
 		return nil

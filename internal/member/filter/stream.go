@@ -18,7 +18,6 @@ import (
 	"github.com/quorate/quorate/internal/member/filter/authn"
 	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
 	"github.com/quorate/quorate/internal/member/filter/membudget"
-	"github.com/quorate/quorate/internal/member/filter/oldwatch"
 )
 
 // errRevoked makes a client open its stream again, with its current credentials. etcd then rejects the watches that are
@@ -56,7 +55,7 @@ func (f *Filter) ServeStream(srv any, inner grpc.ServerStream, info *grpc.Stream
 	f.streams.Store(s, nil)
 	defer s.close()
 	s.verify() // Sweep may have run before the stream was stored.
-	err = next(srv, s)
+	err = f.catchUpWatches(opening, next)(srv, s)
 	for errors.Is(err, rpctypes.ErrGRPCAuthOldRevision) && s.renewal.retry() { // See maxAttempts.
 		err = next(srv, s)
 	}
@@ -98,7 +97,6 @@ type stream struct {
 	pending []openRead         // etcd answers each request to create a watch, in order
 	reads   map[int64]openRead // by watch ID; other streams have at most one
 
-	backlog oldwatch.Backlog
 	renewal renewal
 
 	// firstChunk is the memory for which a RangeStream has waited, until its first message.
@@ -184,16 +182,9 @@ func (s *stream) SendMsg(message any) error {
 	if errors.Is(context.Cause(s.Context()), errRevoked) {
 		return s.Context().Err()
 	}
-	if isWatch {
-		return s.sendAndCharge(response)
-	}
 	if chunk, ok := message.(interface{ GetRangeResponse() *pb.RangeResponse }); ok { // Only etcd 3.7 has the type.
 		s.holdChunk(chunk.GetRangeResponse())
 	}
-	return s.send(message)
-}
-
-func (s *stream) send(message any) error {
 	if err := s.call.ChargeMessage(s.Context(), message); err != nil {
 		return err
 	}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/quorate/quorate/internal/member/filter/authn"
 	"github.com/quorate/quorate/internal/member/filter/membudget"
-	"github.com/quorate/quorate/internal/member/filter/oldwatch"
 	"github.com/quorate/quorate/internal/member/filter/pace"
 	"github.com/quorate/quorate/internal/member/filter/timeshare"
 )
@@ -33,17 +32,15 @@ type userLoad struct {
 	requestRate, writeRate pace.Bucket
 	memory                 membudget.Use
 	share                  *timeshare.Share
-	oldWatches             *oldwatch.Account
-	// listing admits one request of the user to the member's queue for the history, so that the users take turns.
-	listing *semaphore.Weighted
+	// These admit one call or watch of the user to the member's queues for the history, so that the users take turns.
+	listing, catchingUp *semaphore.Weighted
 }
 
 func newUserLoad(label string) *userLoad {
-	blockingSeconds := blockingSecondsTotal.WithLabelValues(label)
 	l := &userLoad{
 		label: label, requests: requestsTotal.WithLabelValues(label), writtenBytes: writtenBytesTotal.WithLabelValues(label),
 		watches: openWatches.WithLabelValues(label),
-		share:   timeshare.NewShare(blockingSeconds), oldWatches: oldwatch.NewAccount(blockingSeconds), listing: semaphore.NewWeighted(1),
+		share:   timeshare.NewShare(blockingSecondsTotal.WithLabelValues(label)), listing: semaphore.NewWeighted(1), catchingUp: semaphore.NewWeighted(1),
 	}
 	l.memory.OnRefusal = func() { l.countRefusal(memoryCheck) }
 	return l

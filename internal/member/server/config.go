@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/filter"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -31,6 +32,9 @@ type Config struct {
 	// OptionalClientCerts admits TLS clients that have only a password.
 	OptionalClientCerts bool
 	Plaintext           memberapi.Plaintext
+
+	// Reads says who serves long lists and old watches.
+	Reads filter.Reads
 
 	// Gate is the user gate with which etcd starts, or nil. It comes from the volume, and not from a flag.
 	Gate *memberapi.UserGate

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/mvccpb"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/records"
 	"github.com/quorate/quorate/internal/member/clientconn"
+	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/filter/membudget"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/peerstatus"
@@ -79,6 +81,12 @@ func (s *Server) NoteDefragmentation() { s.Scanner.NoteDefragmentation() }
 // VisitRecords implements filter.Member.
 func (s *Server) VisitRecords(first, last int64, visit func(records.Record) bool) error {
 	return s.Scanner.VisitRecords(first, last, visit)
+}
+
+// ReadKey implements filter.Member.
+func (s *Server) ReadKey(key []byte, revision int64) (found *mvccpb.KeyValue, err error) {
+	err = s.Scanner.WithBackend(func(etcdline.Backend) { found = etcdline.ReadKey(context.Background(), s.Server, key, revision) })
+	return found, err
 }
 
 // RecordLargeWrite implements filter.Member.

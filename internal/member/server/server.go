@@ -95,7 +95,7 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 	etcdline.OnPipelineDial(s.Server, detectVanishedPeer)
 	s.startTime, s.conns = time.Now(), clientconn.NewTable(s.admitWithoutCertificate, cgroup.MemoryLimit())
 	s.filter = filter.New(s.Server, filter.Config{
-		Member: s, TokenKey: tokenKey, TokenTTL: config.tokenTTL(), OwnFence: config.Fence,
+		Member: s, TokenKey: tokenKey, TokenTTL: config.tokenTTL(), OwnFence: config.Fence, Reads: config.Reads,
 		CallerMemory: cmp.Or(config.CallerMemory, membudget.CallerMemory(cgroup.MemoryLimit())), ReadMemory: s.readMemory(),
 	})
 	s.startVolumeMonitor(maxWALs, log)

@@ -32,6 +32,7 @@ func TestRestartHash(t *testing.T) {
 		{"version", func(s *v1alpha1.EtcdClusterSpec) { s.Version = "3.7.4" }, true},
 		{"snapshot count", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.SnapshotCount = new(int64(5000)) }, true},
 		{"extra config", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.ExtraConfig = map[string]string{"max-txn-ops": "9"} }, true},
+		{"upstream reads", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.UpstreamReads = true }, true},
 		{"quota", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.QuotaBackend = quantity("1Gi") }, true},
 		{"quota equal to the default", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.QuotaBackend = quantity("3840Mi") }, false},
 		{"size, and with it the quota", func(s *v1alpha1.EtcdClusterSpec) { s.Storage.Size = *quantity("9Gi") }, true},

@@ -47,7 +47,7 @@ func buildMemberContainer(in Inputs) corev1.Container {
 		Name:      ContainerName,
 		Image:     in.MemberImage,
 		Args:      append(agent.Args, memberArgs(in.Cluster)...),
-		Env:       agent.Env,
+		Env:       append(agent.Env, memberEnv(in.Cluster)...),
 		Ports:     containerPorts(),
 		Resources: MemberResources(in.Cluster.Spec),
 		VolumeMounts: []corev1.VolumeMount{
@@ -84,6 +84,14 @@ func memberArgs(cluster *v1alpha1.EtcdCluster) []string {
 	}
 	args = append(args, newSecurityInputs(cluster.Spec).args()...)
 	return append(args, etcdArgs(EtcdSettings(cluster.Spec))...)
+}
+
+// memberEnv returns the settings that a kept image may not know. It would refuse an unknown flag, but it ignores a variable.
+func memberEnv(cluster *v1alpha1.EtcdCluster) []corev1.EnvVar {
+	if !cluster.Spec.Etcd.UpstreamReads {
+		return nil
+	}
+	return []corev1.EnvVar{{Name: memberapi.UpstreamReadsEnv, Value: "true"}}
 }
 
 func fieldEnv(name, path string) corev1.EnvVar {

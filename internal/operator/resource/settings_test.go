@@ -1,15 +1,18 @@
 package resource_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
 	kresource "k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -110,5 +113,16 @@ func TestCompactionRetentionInDays(t *testing.T) {
 	spec := v1alpha1.EtcdClusterSpec{Etcd: v1alpha1.EtcdConfiguration{AutoCompaction: &v1alpha1.AutoCompaction{Retention: "1d12h"}}}
 	if got := resource.EtcdSettings(spec)["auto-compaction-retention"]; got != "36h0m0s" {
 		t.Errorf("etcd gets the retention %q", got)
+	}
+}
+
+func TestUpstreamReads(t *testing.T) {
+	for _, isSet := range []bool{false, true} {
+		in := defaultInputs()
+		in.Cluster.Spec.Etcd.UpstreamReads = isSet
+		env := resource.StatefulSet(in).Spec.Template.Spec.Containers[0].Env
+		if got := slices.Contains(env, corev1.EnvVar{Name: memberapi.UpstreamReadsEnv, Value: "true"}); got != isSet {
+			t.Errorf("with upstreamReads %t, the member has the variables %v", isSet, env)
+		}
 	}
 }

@@ -4,8 +4,10 @@ package testserver
 import (
 	"context"
 	"os"
+	"strings"
 	"testing"
 
+	"github.com/prometheus/client_golang/prometheus"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/client/v3/kubernetes"
 	"go.etcd.io/etcd/server/v3/embed"
@@ -33,8 +35,9 @@ func RunEtcd(t testing.TB, config *embed.Config) *kubernetes.Client {
 		settings = append(settings, "watch-progress-notify-interval="+config.WatchProgressNotifyInterval.String())
 	}
 	ctx := t.Context()
-	cluster, err := realmember.Start(ctx, t.TempDir(), 1, settings...)
+	cluster, err := realmember.StartWithTinyReads(ctx, t.TempDir(), 1, settings...)
 	t.Cleanup(cluster.Close)
+	t.Cleanup(func() { logCounters(t) })
 	must(nil, err)
 	root := cluster.Etcd
 	must(root.RoleAdd(ctx, "user"))
@@ -55,6 +58,19 @@ func RunEtcd(t testing.TB, config *embed.Config) *kubernetes.Client {
 	lists := storagetesting.NewKubernetesRecorder(client.Kubernetes)
 	client.KV, client.Kubernetes = storagetesting.NewKVRecorder(rootCompactor{client.KV, root}, lists), lists
 	return client
+}
+
+// logCounters names each counter of the member that is not zero, so that TestKubernetesStorage sees which paths a test has taken.
+func logCounters(t testing.TB) {
+	families, err := prometheus.DefaultGatherer.Gather()
+	if err != nil {
+		t.Error(err)
+	}
+	for _, family := range families {
+		if strings.HasPrefix(family.GetName(), "quorate_member_") && family.GetMetric()[0].GetCounter().GetValue() > 0 {
+			t.Log("counted", family.GetName())
+		}
+	}
 }
 
 // rootCompactor compacts as root, because etcd allows that to no other user.

@@ -37,6 +37,9 @@ type EtcdConfigurationApplyConfiguration struct {
 	// Default: 1536Ki. Large requests delay all other requests. etcd advises at most 10Mi;
 	// above that, the condition Ready has a warning.
 	MaxRequestBytes *resource.Quantity `json:"maxRequestBytes,omitempty"`
+	// Leaves paged lists and watches that are behind to etcd's own code, which takes quadratic
+	// time for both. Default: false. Set it only if you suspect the members' answers.
+	UpstreamReads *bool `json:"upstreamReads,omitempty"`
 	// Additional etcd options, named like its command-line flags without the leading dashes,
 	// such as `max-txn-ops: "256"`. Default: none. Options that Quorate sets itself, or that
 	// have their own field, are rejected. So are options that `version` does not have, and values
@@ -95,6 +98,14 @@ func (b *EtcdConfigurationApplyConfiguration) WithElectionTimeout(value v1.Durat
 // If called multiple times, the MaxRequestBytes field is set to the value of the last call.
 func (b *EtcdConfigurationApplyConfiguration) WithMaxRequestBytes(value resource.Quantity) *EtcdConfigurationApplyConfiguration {
 	b.MaxRequestBytes = &value
+	return b
+}
+
+// WithUpstreamReads sets the UpstreamReads field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the UpstreamReads field is set to the value of the last call.
+func (b *EtcdConfigurationApplyConfiguration) WithUpstreamReads(value bool) *EtcdConfigurationApplyConfiguration {
+	b.UpstreamReads = &value
 	return b
 }
 

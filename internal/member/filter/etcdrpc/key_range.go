@@ -1,5 +1,7 @@
 package etcdrpc
 
+import pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+
 // KeyRange is one key, or a range in etcd's notation.
 type KeyRange struct {
 	Key, End []byte
@@ -14,4 +16,9 @@ func (r KeyRange) Contains(key []byte) bool {
 		return string(key) == string(r.Key)
 	}
 	return string(key) >= string(r.Key) && (string(r.End) == "\x00" || string(key) < string(r.End))
+}
+
+// HasRevisionFilter reports whether a read returns only keys that were created or changed at certain revisions.
+func HasRevisionFilter(read *pb.RangeRequest) bool {
+	return read.MinModRevision|read.MaxModRevision|read.MinCreateRevision|read.MaxCreateRevision != 0
 }

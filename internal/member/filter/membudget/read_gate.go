@@ -23,14 +23,16 @@ const (
 func ReadMemory(memoryLimit int64) int64 { return memoryLimit / 4 }
 
 // ReadGate bounds the memory of the responses that a member is building or sending, for all callers together. A read starts
-// while they take less than the capacity. So they exceed it by at most one read, and one alone always runs. Light reads have an eighth
-// more to themselves, so that a slow reader of a large list holds up no lock. It is safe for concurrent use.
+// while they take less than the capacity. So they exceed it by at most one read, and one alone always runs.
+//
+// Light reads have an eighth more to themselves, so that they never wait for the slow reader of a large list. Small reads, of an eighth
+// of a light one, have another eighth. It is safe for concurrent use.
 type ReadGate struct {
 	capacity atomic.Int64
 
-	mu          sync.Mutex
-	main, light lane
-	sending     map[*Reservation]struct{}
+	mu                 sync.Mutex
+	main, light, small lane
+	sending            map[*Reservation]struct{}
 }
 
 // lane is a part of the memory, with the reads that wait for it in the order of their arrival.
@@ -73,24 +75,50 @@ func (g *ReadGate) SetCapacity(capacity int64) {
 // LightBytes returns the estimate up to which a read never waits for a larger one.
 func (g *ReadGate) LightBytes() int64 { return g.Capacity() / 32 }
 
-// IsFull reports whether a read that is not light would have to wait.
-func (g *ReadGate) IsFull() bool {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return g.isFullLocked()
+// queueFor returns the lane in which a read of this size waits.
+func (g *ReadGate) queueFor(bytes int64) *lane {
+	switch {
+	case bytes <= g.LightBytes()/8:
+		return &g.small
+	case bytes <= g.LightBytes():
+		return &g.light
+	default:
+		return &g.main
+	}
 }
 
-func (g *ReadGate) isFullLocked() bool { return g.main.used >= g.Capacity() }
+// enqueueLocked adds a read to its queue, and starts it if there is room.
+func (g *ReadGate) enqueueLocked(bytes int64) *Reservation {
+	r := &Reservation{gate: g, lane: g.queueFor(bytes), bytes: bytes, granted: make(chan struct{})}
+	r.lane.waiting = append(r.lane.waiting, r)
+	g.grantLocked()
+	return r
+}
+
+// withdrawLocked removes a read from its queue. It returns false if the read has started.
+func (r *Reservation) withdrawLocked() bool {
+	i := slices.Index(r.lane.waiting, r)
+	if i >= 0 {
+		r.lane.waiting, r.bytes = slices.Delete(r.lane.waiting, i, i+1), 0
+	}
+	return i >= 0
+}
+
+// TryReserve is Reserve for a read that need not wait. Otherwise it returns nil.
+func (g *ReadGate) TryReserve(bytes int64) *Reservation {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+
+	if r := g.enqueueLocked(bytes); !r.withdrawLocked() {
+		return r
+	}
+	return nil
+}
 
 // Reserve waits for its turn, and takes the estimated bytes. Unless it fails, the caller must call Release or HoldUntilSent.
 func (g *ReadGate) Reserve(ctx context.Context, bytes int64) (*Reservation, error) {
-	r := &Reservation{gate: g, lane: &g.main, bytes: bytes, granted: make(chan struct{})}
 	g.mu.Lock()
-	if bytes <= g.LightBytes() && g.isFullLocked() {
-		r.lane = &g.light
-	}
-	r.lane.waiting = append(r.lane.waiting, r)
-	g.grantLocked()
+	r := g.enqueueLocked(bytes)
 	g.mu.Unlock()
 
 	select {
@@ -100,17 +128,17 @@ func (g *ReadGate) Reserve(ctx context.Context, bytes int64) (*Reservation, erro
 	}
 
 	g.mu.Lock()
-	if i := slices.Index(r.lane.waiting, r); i >= 0 {
-		r.lane.waiting, r.bytes = slices.Delete(r.lane.waiting, i, i+1), 0
-	}
+	r.withdrawLocked()
 	g.mu.Unlock()
 	r.Release()
 	return nil, status.FromContextError(ctx.Err()).Err()
 }
 
 func (g *ReadGate) grantLocked() {
-	g.light.grant(&g.light, g.Capacity()/8)
-	g.main.grant(&g.light, g.Capacity())
+	for _, spare := range []*lane{&g.small, &g.light} {
+		g.main.grant(spare, g.Capacity())
+		spare.grant(spare, g.Capacity()/8)
+	}
 	g.main.grant(&g.main, g.Capacity())
 }
 
@@ -184,7 +212,7 @@ func (g *ReadGate) freeAfterCollection(l *lane, bytes int64) {
 func (g *ReadGate) EndStalled() (ended, waiting int) {
 	var stalled []io.Closer
 	g.mu.Lock()
-	if waiting = len(g.main.waiting) + len(g.light.waiting); waiting > 0 {
+	if waiting = len(g.main.waiting) + len(g.light.waiting) + len(g.small.waiting); waiting > 0 {
 		for r := range g.sending {
 			if time.Since(time.Unix(0, r.movedAt.Load())) >= StallTimeout {
 				stalled = append(stalled, r.conn)

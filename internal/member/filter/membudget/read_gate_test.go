@@ -61,6 +61,10 @@ func TestLightReadsPassLargeOnes(t *testing.T) {
 			t.Fatal("light reads take more than an eighth of the capacity")
 		}
 
+		if g.TryReserve(mib) != nil || g.TryReserve(mib/8) == nil {
+			t.Fatal("exactly a small read must pass the light ones")
+		}
+
 		(<-huge).Release()
 		if synctest.Wait(); len(fifth) != 1 || len(large) != 1 {
 			t.Error("a read waits although the memory is free")

@@ -6,6 +6,8 @@ import (
 	"sync"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+
+	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
 )
 
 const (
@@ -53,11 +55,10 @@ type readID struct {
 var readSeed = maphash.MakeSeed()
 
 func identifyRead(read *pb.RangeRequest) readID {
-	isFiltered := read.MinModRevision|read.MaxModRevision|read.MinCreateRevision|read.MaxCreateRevision != 0
 	isReordered := read.SortOrder != pb.RangeRequest_NONE || read.SortTarget != pb.RangeRequest_KEY
 	return readID{
 		key: string(read.Key), end: string(read.RangeEnd), limit: max(0, read.Limit), revision: max(0, read.Revision),
-		keysOnly: read.KeysOnly, loadsWholeRange: isFiltered || isReordered,
+		keysOnly: read.KeysOnly, loadsWholeRange: etcdrpc.HasRevisionFilter(read) || isReordered,
 	}
 }
 

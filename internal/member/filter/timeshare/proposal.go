@@ -104,10 +104,10 @@ func (p *Proposal) Charge(ctx context.Context) (blocking time.Duration, release 
 		return blocking, nil, err
 	}
 
-	if err := pace.Acquire(ctx, s.Turn, 1); err != nil {
+	if err := pace.Acquire(ctx, s.turn, 1); err != nil {
 		return blocking, nil, err
 	}
-	defer s.Turn.Release(1)
+	defer s.turn.Release(1)
 
 	inFlight := int64(min(blocking, shareWindow/2))
 	if err := pace.Acquire(ctx, s.window, inFlight); err != nil {
@@ -115,11 +115,11 @@ func (p *Proposal) Charge(ctx context.Context) (blocking time.Duration, release 
 	}
 	release = func() { s.window.Release(inFlight) }
 
-	if err := s.PayDebt(ctx, giveUp, func() bool { return HasWriteOfOthers(p.Etcd, p.User, s.appliedIndex) }); err != nil {
+	if err := s.payDebt(ctx, giveUp, func() bool { return hasWriteOfOthers(p.Etcd, p.User, s.appliedIndex) }); err != nil {
 		return blocking, release, err
 	}
 	s.appliedIndex = p.Etcd.AppliedIndex()
-	s.Charge(blocking)
+	s.charge(blocking)
 	return blocking, release, nil
 }
 

@@ -28,8 +28,8 @@ const (
 
 // Share is the account of one user's blocking time: the time for which it makes all writes wait.
 type Share struct {
-	// Turn is held while a request waits, so that parallel requests are charged one after another. It guards paidAt and appliedIndex.
-	Turn *semaphore.Weighted
+	// turn is held while a request waits, so that parallel requests are charged one after another. It guards paidAt and appliedIndex.
+	turn *semaphore.Weighted
 	// paidAt is when the debt ends.
 	paidAt time.Time
 	// appliedIndex is that of the member at the last charge. Later entries of the log have waited for the charged request.
@@ -42,11 +42,11 @@ type Share struct {
 
 // NewShare returns a Share without debt, which adds each charge to a counter.
 func NewShare(blockingSeconds prometheus.Counter) *Share {
-	return &Share{Turn: semaphore.NewWeighted(1), window: semaphore.NewWeighted(int64(shareWindow)), blockingSeconds: blockingSeconds}
+	return &Share{turn: semaphore.NewWeighted(1), window: semaphore.NewWeighted(int64(shareWindow)), blockingSeconds: blockingSeconds}
 }
 
-// PayDebt waits until the debt ends. It forgives the rest once no other user writes, or at giveUp. The caller must hold the turn.
-func (s *Share) PayDebt(ctx context.Context, giveUp time.Time, hasVictim func() bool) error {
+// payDebt waits until the debt ends. It forgives the rest once no other user writes, or at giveUp. The caller must hold the turn.
+func (s *Share) payDebt(ctx context.Context, giveUp time.Time, hasVictim func() bool) error {
 	const recheckInterval = 250 * time.Millisecond
 	for time.Until(s.paidAt) > shareWindow {
 		if !time.Now().Before(giveUp) || !hasVictim() {
@@ -58,14 +58,14 @@ func (s *Share) PayDebt(ctx context.Context, giveUp time.Time, hasVictim func() 
 	return nil
 }
 
-// Charge leaves the other users as much time as a request takes. The caller must hold the turn.
-func (s *Share) Charge(blocking time.Duration) {
+// charge leaves the other users as much time as a request takes. The caller must hold the turn.
+func (s *Share) charge(blocking time.Duration) {
 	s.blockingSeconds.Add(blocking.Seconds())
 	s.paidAt = time.Now().Add(max(0, time.Until(s.paidAt)) + 2*blocking)
 }
 
-// HasWriteOfOthers reports whether the raft log has a proposal of another user after an index. It may come from any member.
-func HasWriteOfOthers(server *etcdserver.EtcdServer, user string, index uint64) (found bool) {
+// hasWriteOfOthers reports whether the raft log has a proposal of another user after an index. It may come from any member.
+func hasWriteOfOthers(server *etcdserver.EtcdServer, user string, index uint64) (found bool) {
 	const headerField, usernameField = 100, 2 // in etcd's raft_internal.proto
 	etcdline.VisitLogBackward(server, index, func(entry []byte) bool {
 		name := findField(findField(entry, headerField), usernameField)

@@ -25,8 +25,8 @@ func TestShareNeedsVictim(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s, start := NewShare(prometheus.NewCounter(prometheus.CounterOpts{Name: "test"})), time.Now()
 			for range 100 {
-				must(t, s.PayDebt(t.Context(), start.Add(c.patience), func() bool { return time.Since(start) < c.victimFor }))
-				s.Charge(blocking)
+				must(t, s.payDebt(t.Context(), start.Add(c.patience), func() bool { return time.Since(start) < c.victimFor }))
+				s.charge(blocking)
 			}
 			if time.Since(start) != c.want {
 				t.Errorf("%s: the requests have passed after %s, want %s", name, time.Since(start), c.want)
@@ -54,7 +54,7 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// TestVictimsAreFoundInTheLog also fails if a release of etcd changes the internals that HasWriteOfOthers reads.
+// TestVictimsAreFoundInTheLog also fails if a release of etcd changes the internals that hasWriteOfOthers reads.
 func TestVictimsAreFoundInTheLog(t *testing.T) {
 	e, _ := bareetcd.Start(t, t.TempDir())
 	defer e.Close()
@@ -64,7 +64,7 @@ func TestVictimsAreFoundInTheLog(t *testing.T) {
 	_, err := e.Server.Put(authn.AsRoot(t.Context()), &pb.PutRequest{Key: []byte("k")})
 	must(t, err)
 
-	if !HasWriteOfOthers(e.Server, "blue", before) || HasWriteOfOthers(e.Server, "root", before) || HasWriteOfOthers(e.Server, "blue", e.Server.CommittedIndex()) {
+	if !hasWriteOfOthers(e.Server, "blue", before) || hasWriteOfOthers(e.Server, "root", before) || hasWriteOfOthers(e.Server, "blue", e.Server.CommittedIndex()) {
 		t.Error("only a later write of another user is a victim")
 	}
 }
