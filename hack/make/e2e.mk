@@ -238,8 +238,8 @@ fleet-programs: kubernetes-programs $(images_dir)/bin/operator
 
 bench: $(if $(findstring fleet,$(or $(BENCH_ONLY),fleet)),fleet-programs)
 
-# The benchmarks of the archive, the explorer, the gateway, the neighbour, requests, revert and the fleet run their servers on the host, and need no images.
-ifeq ($(filter $(BENCH_ONLY),archive explorer gateway neighbour requests revert fleet size-chart),)
+# The benchmarks of the archive, the explorer, the gateway, the neighbour, reads, requests, revert and the fleet run their servers on the host, and need no images.
+ifeq ($(filter $(BENCH_ONLY),archive explorer gateway neighbour reads requests revert fleet size-chart),)
 .PHONY: bench
 bench: bench-load
 endif

@@ -54,7 +54,7 @@ func main() {
 	flag.StringVar(&o.plugin, "plugin", "bin/kubectl-quorate", "the plugin's binary")
 	flag.StringVar(&o.etcdctl, "etcdctl", "bin/bench-etcdctl", "the binary of plain etcdctl")
 	flag.StringVar(&o.backup, "backup", "bin/bench-backup", "the binary of cmd/backup")
-	flag.IntVar(&o.explorerKeys, "keys", 1_000_000, "keys for explorer and revert, from 10000 to 1000000; the figures are meant for a million")
+	flag.IntVar(&o.explorerKeys, "keys", 1_000_000, "keys for explorer, revert and reads, from 10000 to 1000000; the figures are meant for a million")
 	flag.IntVar(&o.runs, "runs", 5, "measured cluster creations of each kind, after one warm-up")
 	flag.IntVar(&o.rounds, "rounds", 3, "repetitions of scaling from 1 to 5 and back, replacing members, a backup, a scan of keys, and an attack")
 	flag.IntVar(&o.databaseMiB, "database", 1024, "size of the database that is backed up or opened, in MiB, at most 2048; the figures are meant for 1024")
@@ -90,7 +90,7 @@ func (b *bench) measurements() []measurement {
 		{"coldstart", b.measureColdStart}, {"recovery", b.measureRecovery}, {"largerestore", b.measureLargeRestore},
 		{"restore", b.measureSmallRestore}, {"writes", b.measureBackupDisturbance}, {"move", b.measureMove}, {sizeMeasurement, b.measureSizes},
 		{"simulator", b.measureSimulator}, {"crashsweep", b.measureSweep}, {"forcedelete", b.measureForceDelete}, {"applications", b.measureApplications},
-		{requestsMeasurement, b.measureRequests},
+		{requestsMeasurement, b.measureRequests}, {readsMeasurement, b.measureReads},
 		{gatewayMeasurement, b.measureGateway}, {neighbourMeasurement, b.measureNeighbour}, {archiveMeasurement, b.measureArchive},
 		{revertMeasurement, b.measureReverts}, {explorerMeasurement, b.measureExplorer},
 		{fleetMeasurement, b.options.fleet.measure}, {soakMeasurement, b.measureSoak},
@@ -112,6 +112,8 @@ func run(ctx context.Context, o options) error {
 		return o.size.summarize()
 	case requestsMeasurement:
 		return (&bench{}).measureRequests(ctx)
+	case readsMeasurement:
+		return (&bench{options: o}).measureReads(ctx)
 	case gatewayMeasurement:
 		return (&bench{}).measureGateway(ctx)
 	case neighbourMeasurement:

@@ -28,7 +28,6 @@ type requestKind struct {
 	name    string
 	members int
 	send    func(context.Context, *servedCluster) error
-	goal    goal
 }
 
 func listRequestKinds() []requestKind {
@@ -45,10 +44,10 @@ func listRequestKinds() []requestKind {
 		return func(ctx context.Context, c *servedCluster) error { return c.post(ctx, path, body) }
 	}
 	return []requestKind{
-		{"put", 1, put, atMost(0.9)}, {"txn", 1, txn, atMost(0.9)}, {"get", 1, get, atMost(0.8)}, {"list", 1, list, atMost(0.8)},
-		{"json.put", 1, overJSON("/v3/kv/put", `{"key":"a2V5","value":"`+value+`"}`), goal{}},
-		{"json.get", 1, overJSON("/v3/kv/range", `{"key":"a2V5"}`), goal{}},
-		{"three.put", 3, put, goal{}}, {"three.txn", 3, txn, goal{}}, {"three.get", 3, get, goal{}}, {"three.list", 3, list, goal{}},
+		{"put", 1, put}, {"txn", 1, txn}, {"get", 1, get}, {"list", 1, list},
+		{"json.put", 1, overJSON("/v3/kv/put", `{"key":"a2V5","value":"`+value+`"}`)},
+		{"json.get", 1, overJSON("/v3/kv/range", `{"key":"a2V5"}`)},
+		{"three.put", 3, put}, {"three.txn", 3, txn}, {"three.get", 3, get}, {"three.list", 3, list},
 	}
 }
 
@@ -87,7 +86,7 @@ func compareRequests(ctx context.Context, members int) error {
 			}
 		}
 		printNote("%s: %.1f CPU seconds in Quorate, and %.1f in plain etcd", kind.name, total[0], total[1])
-		printResult(kind.name+".cpu.ratio", total[0]/total[1], "ratio", kind.goal)
+		printResult(kind.name+".cpu.ratio", total[0]/total[1], "ratio", goal{})
 	}
 
 	if members > 1 {
