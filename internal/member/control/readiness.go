@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -26,11 +27,11 @@ func (v View) NotReadyMessage() string {
 	case v.State == memberapi.StateRefused:
 		return fmt.Sprintf("%s: %s", v.Reason, v.Message)
 	case v.Server == nil:
-		return v.Message
+		return cmp.Or(v.Message, "etcd does not run") // While etcd stops, the state has no message yet.
 	case v.Record.Authorization == nil || !v.Record.Authorization.Formed:
 		return "the cluster is not confirmed as formed yet"
 	case v.State == memberapi.StateStarting:
-		return v.Message // etcd may already be serving, but a member is never reported as both ready and starting
+		return cmp.Or(v.Message, "etcd is starting") // etcd may already be serving, but a member is never reported as both ready and starting
 	default:
 		return v.Server.NotReadyMessage()
 	}
