@@ -145,7 +145,7 @@ func testOneVolumeFromSnapshot(t *testing.T) {
 		promise.Broken(t, "the cluster ID has changed from %s to %s", before.Status.ClusterID, after.Status.ClusterID)
 	}
 	keys.verify()
-	c.waitForEvent("AllowStart", "is a copy. Starting etcd")
+	c.waitForEvent("AllowStart", "that Quorate expects. Starting etcd")
 }
 
 // followColdStartAdvice runs the command of a choice that the Stalled condition offers.

@@ -62,7 +62,7 @@ func MigrationNote(c *state.Cluster, _ decision.Decision) (n decision.Note) {
 		return n
 	}
 
-	n.Message = n.Note(fmt.Sprintf("The copied volume of %s %s. "+
+	n.Message = n.Note(fmt.Sprintf("Each copied volume of %s %s. "+
 		"A copy from before the hibernation may still lack changes of users or leases, so Quorate asks, and deletes nothing",
 		joinNames(undeclared), describeLastRevision(c)))
 	if c.MigratedAfter != "" {

@@ -30,7 +30,7 @@ func AllowStart(c *state.Cluster) *decision.Decision {
 		return nil
 	}
 
-	cause := "No volume of %s is a copy. Starting etcd."
+	cause := "Each volume is the one that Quorate expects. Starting etcd on %s."
 	if slices.ContainsFunc(members, state.Member.IsCopy) {
 		cause = "Too few original volumes are left for a quorum. Starting etcd on %s without clients, to check the data."
 	}
