@@ -60,6 +60,7 @@ type History struct {
 	limits   Limits
 	loading  *semaphore.Weighted // One segment is read at a time.
 	previous previousValues
+	waking   chan struct{} // see yield
 
 	mu          sync.Mutex
 	segments    []*segment // sorted and disjoint
@@ -70,7 +71,7 @@ type History struct {
 
 // NewHistory returns an empty History. The caller must call Sweep about once a second.
 func NewHistory(db Database, limits Limits) *History {
-	return &History{db: db, limits: limits, loading: semaphore.NewWeighted(1)}
+	return &History{db: db, limits: limits, loading: semaphore.NewWeighted(1), waking: make(chan struct{}, 1)}
 }
 
 // Sweep frees the memory that no watch has needed since the last call.

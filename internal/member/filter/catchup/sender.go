@@ -1,7 +1,9 @@
 package catchup
 
 import (
+	"runtime"
 	"slices"
+	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
@@ -9,6 +11,9 @@ import (
 
 	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
 )
+
+// maxYield limits how long a sender waits for the others. While the processors are busy, each of them may take a whole time slice.
+const maxYield = 50 * time.Millisecond
 
 // gap is the revisions from first to last, inclusive, that a watch must get from the history.
 type gap struct {
@@ -35,10 +40,22 @@ func (s *stream) runSender() error {
 		}
 		select {
 		case <-s.hasWork:
+			s.history.yield()
 		case <-s.ctx.Done():
 		}
 	}
 	return s.ctx.Err()
+}
+
+// yield lets the senders that one write has woken begin one after another, each behind all other work of the process. So the next
+// writes do not wait for a thousand responses, and their events can join those that are still queued.
+func (h *History) yield() {
+	select {
+	case h.waking <- struct{}{}:
+		runtime.Gosched()
+		<-h.waking
+	case <-time.After(maxYield):
+	}
 }
 
 // takeWork empties the queue, and chooses a watch that is behind. Everything that precedes its gap is among the messages, or is sent.
