@@ -50,7 +50,12 @@ func (b *bench) measureReads(ctx context.Context) error {
 		}
 	}
 
-	return withReadsServers(ctx, b.options.explorerKeys, func(s *readsServers) error {
+	return compareHeadlines(ctx, b.options.explorerKeys, tenth)
+}
+
+// compareHeadlines takes the member's results for a tenth of the keys.
+func compareHeadlines(ctx context.Context, keys int, tenth map[string]readsResult) error {
+	return withReadsServers(ctx, keys, func(s *readsServers) error {
 		for _, headline := range []struct {
 			work             readsWork
 			speedup, longest goal

@@ -12,7 +12,7 @@ import (
 
 const (
 	historyPrefix                   = "/history/"
-	readsPageSize                   = 500
+	readsPageSize, warmUpPageSize   = 500, 50_000
 	resumingWatches, prefixWatchers = 500, 1000
 	// keysPerFanOut gives the watchers of one prefix 200 revisions at a size of 100,000 keys.
 	keysPerFanOut = 500
@@ -43,23 +43,26 @@ var (
 	}
 )
 
-// preparePagedList lists all keys as a kube-apiserver does, at the revision of the first page.
+// preparePagedList first reads all keys in a few large pages. The kernel may have dropped them while the other server was at work.
 func preparePagedList(ctx context.Context, s readsSetting) (func() error, error) {
-	return func() error {
-		read := &pb.RangeRequest{Key: []byte("/registry/"), RangeEnd: []byte("/registry0"), Limit: readsPageSize}
-		for remaining := s.keys; remaining > 0; {
-			page, err := s.reader.list(ctx, read)
-			if err != nil {
-				return err
-			}
-			if page.count != int64(remaining) {
-				return fmt.Errorf("a page counts %d keys, want %d", page.count, remaining)
-			}
-			remaining -= page.keys
-			read.Key, read.Revision = append(page.lastKey, 0), cmp.Or(read.Revision, page.revision)
+	return func() error { return s.listInPages(ctx, readsPageSize) }, s.listInPages(ctx, warmUpPageSize)
+}
+
+// listInPages lists all keys as a kube-apiserver does, at the revision of the first page.
+func (s readsSetting) listInPages(ctx context.Context, pageSize int64) error {
+	read := &pb.RangeRequest{Key: []byte("/registry/"), RangeEnd: []byte("/registry0"), Limit: pageSize}
+	for remaining := s.keys; remaining > 0; {
+		page, err := s.reader.list(ctx, read)
+		if err != nil {
+			return err
 		}
-		return nil
-	}, nil
+		if page.count != int64(remaining) {
+			return fmt.Errorf("a page counts %d keys, want %d", page.count, remaining)
+		}
+		remaining -= page.keys
+		read.Key, read.Revision = append(page.lastKey, 0), cmp.Or(read.Revision, page.revision)
+	}
+	return nil
 }
 
 func watchOfPrefix(prefix string, start int64) *pb.WatchCreateRequest {
