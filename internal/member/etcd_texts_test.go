@@ -23,23 +23,24 @@ import (
 
 // textSources names the packages that must have each constant of lib/etcd/texts.go. "a|b" allows either, because releases move code.
 var textSources = map[string][]string{
-	"SinglePortWarning":     {"embed"},
-	"UnknownPeerWarning":    {"rafthttp"},
-	"PublishWarning":        {"etcdserver"},
-	"DatabaseOpenedMessage": {"storage|etcdserver"},
-	"DatabaseSlowMessage":   {"storage|etcdserver"},
-	"ServerErrorMessage":    {"etcdserver"},
-	"MemberRemovedError":    {"etcdserver", "rafthttp"},
-	"TruncatedLogPanic":     {"raft"},
-	"ApplyFrame":            {"etcdserver"},
-	"CommitFrame":           {"backend"},
-	"StartFrame":            {"embed"},
-	"PageCheckFrame":        {"bbolt|common"},
-	"OpenBucketFrame":       {"bbolt"},
-	"TransferTimeoutError":  {"etcdserver|errors"},
-	"NoPasswordError":       {"auth"},
-	"AlarmTypeLabel":        {"etcdserverpb"},
-	"AlarmMemberLabel":      {"etcdserverpb"},
+	"SinglePortWarning":         {"embed"},
+	"UnknownPeerWarning":        {"rafthttp"},
+	"PublishWarning":            {"etcdserver"},
+	"DatabaseOpenedMessage":     {"storage|etcdserver"},
+	"DatabaseSlowMessage":       {"storage|etcdserver"},
+	"ClosingOldDatabaseMessage": {"etcdserver"},
+	"ServerErrorMessage":        {"etcdserver"},
+	"MemberRemovedError":        {"etcdserver", "rafthttp"},
+	"TruncatedLogPanic":         {"raft"},
+	"ApplyFrame":                {"etcdserver"},
+	"CommitFrame":               {"backend"},
+	"StartFrame":                {"embed"},
+	"PageCheckFrame":            {"bbolt|common"},
+	"OpenBucketFrame":           {"bbolt"},
+	"TransferTimeoutError":      {"etcdserver|errors"},
+	"NoPasswordError":           {"auth"},
+	"AlarmTypeLabel":            {"etcdserverpb"},
+	"AlarmMemberLabel":          {"etcdserverpb"},
 }
 
 // TestEtcdTextsExist checks the release line that it is compiled for, so its modules are already downloaded. make test-lines runs it
@@ -60,7 +61,7 @@ func TestEtcdTextsExist(t *testing.T) {
 			case "PageCheckFrame":
 				return strings.Contains(strings.ToLower(candidate), strings.ToLower(text))
 			case "SinglePortWarning", "UnknownPeerWarning", "PublishWarning", "ServerErrorMessage", "MemberRemovedError",
-				"DatabaseOpenedMessage", "DatabaseSlowMessage": // compared as a whole
+				"DatabaseOpenedMessage", "DatabaseSlowMessage", "ClosingOldDatabaseMessage": // compared as a whole
 				return candidate == text
 			}
 			return strings.Contains(candidate, text)

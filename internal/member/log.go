@@ -5,6 +5,7 @@ import (
 	"io"
 	"log"
 	"os"
+	"time"
 
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
@@ -87,10 +88,25 @@ func (c tapCore) Check(e zapcore.Entry, ce *zapcore.CheckedEntry) *zapcore.Check
 		ce = ce.AddCore(e, c)
 	}
 	c.delays.sleepIfRepeated(e)
+	keepOldDatabaseOpen(e)
 	if e.Message == etcd.SinglePortWarning { // does not apply: the agent owns the client port, and runs a server for each protocol
 		return ce
 	}
 	return c.Core.Check(e, ce)
+}
+
+// oldDatabaseGrace is far longer than the few reads with which etcd moves its users to the new database.
+const oldDatabaseGrace = 2 * time.Second
+
+// keepOldDatabaseOpen blocks the goroutine that closes the database after a snapshot from the leader. etcd starts it while permissions
+// are still checked against that database, and such a check would panic with a lock held.
+//
+// Affects: etcd 3.5, 3.6 and 3.7.
+// Tests: TestSnapshotDuringCatchUp.
+func keepOldDatabaseOpen(e zapcore.Entry) {
+	if e.Message == etcd.ClosingOldDatabaseMessage {
+		time.Sleep(oldDatabaseGrace)
+	}
 }
 
 // Write only calls tap, because the wrapped core has added itself in Check.

@@ -18,6 +18,9 @@ const (
 	DatabaseOpenedMessage = "opened backend db"
 	// DatabaseSlowMessage is logged there if that takes ten seconds, on etcd 3.5 in place of DatabaseOpenedMessage.
 	DatabaseSlowMessage = "db file is flocked by another process, or taking too long"
+	// ClosingOldDatabaseMessage is logged by package etcdserver, in a goroutine of its own, before it closes the database that a snapshot
+	// has replaced. On a mismatch, a permission check at that moment can crash the member.
+	ClosingOldDatabaseMessage = "closing old backend file"
 	// ServerErrorMessage is logged by package etcdserver with the error that stops it. A mismatch is like one of MemberRemovedError.
 	ServerErrorMessage = "server error"
 	// MemberRemovedError is that error in packages etcdserver and rafthttp, for a removed member. On a mismatch, a member that
