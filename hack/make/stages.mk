@@ -8,10 +8,11 @@ stages_test := test-short "test-api-core | test-embedded"
 stages_test-ci := "& test-simulator-short lint" test-slow test-api-short test-crds-oldest test-fleet-short test-page test-kubernetes-storage \
 	test-store-retries test-embedded-nodes e2e-operations e2e-promises
 
-# The stages on the left of the | mostly wait for Kubernetes.
+# The stages on the left of the | mostly wait for Kubernetes. test-stores and test-lines cannot run beside them: their mount namespaces
+# would keep the volumes of a stopped node in use.
 stages_test-all := "& test-simulator lint" test-programs test-race test-unit test-fleet test-page test-demo test-embedded-nodes \
-	e2e-embedded-serial e2e-embedded test-applications test-power-cuts \
-	"test-docs e2e-serial | test-api test-api-oldest test-manifests test-stores test-kubernetes-storage test-lines test-release" e2e-parallel
+	e2e-embedded-serial e2e-embedded test-applications test-power-cuts test-stores test-lines \
+	"test-docs e2e-serial | test-api test-api-oldest test-manifests test-kubernetes-storage test-release" e2e-parallel
 
 stages_soak := cluster-test check-etcd-patches soak-race soak-explore soak-fuzz soak-restore soak-e2e soak-forced soak-sweep soak-ipv6
 
