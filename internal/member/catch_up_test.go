@@ -34,6 +34,7 @@ func TestWatchesCatchUp(t *testing.T) {
 	}{
 		{"unread", (*sharedMember).testUnreadWatch}, {"concurrent writes", (*sharedMember).testOldWatchDuringWrites},
 		{"forbidden keys", (*sharedMember).testForbiddenOldWatch}, {"compaction", (*sharedMember).testCompactionDuringCatchUp},
+		{"compaction of queued events", (*sharedMember).testCompactionOfQueuedEvents},
 	} {
 		t.Run(step.name, func(t *testing.T) { step.test(m.viewFor(t)) })
 	}
@@ -73,10 +74,16 @@ func (m *sharedMember) readVersions(stream pb.Watch_WatchClient, last int64) (ve
 
 // testUnreadWatch has one watch that falls behind, and one that starts behind. A defragmentation waits for every open transaction.
 func (m *sharedMember) testUnreadWatch() {
+	const blockingMiB, queued = 3, 130
+	const versions = blockingMiB + queued + backlogMiB
 	key, eventsBefore := []byte("/blue/unread"), m.readMetric(sentEvents)
 	var streams []pb.Watch_WatchClient
 	m.requireHeapBound(backlogMiB+backlogMiB*3/4, func() { // The raft log has each value once.
 		streams = append(streams, m.openUnreadWatch(&pb.WatchCreateRequest{Key: key}))
+		putMiB(m.t, m.blue, string(key), blockingMiB)
+		for range queued {
+			putKey(m.t, m.blue, string(key), "")
+		}
 		putMiB(m.t, m.blue, string(key), backlogMiB)
 		streams = append(streams, m.openUnreadWatch(&pb.WatchCreateRequest{Key: key, StartRevision: 1}))
 		waitFor(m.t, "two slow watchers", func() bool { return m.readMetric(slowWatchers) == 2 })
@@ -84,11 +91,11 @@ func (m *sharedMember) testUnreadWatch() {
 	m.succeed(m.root.Defragment(m.ctx, m.clientURL()))
 
 	for _, stream := range streams {
-		if version, end, err := m.readVersions(stream, backlogMiB); version != backlogMiB {
+		if version, end, err := m.readVersions(stream, versions); version != versions {
 			m.t.Errorf("after version %d, the watch gets %v, %v", version, end, err)
 		}
 	}
-	if events, slow := m.readMetric(sentEvents)-eventsBefore, m.readMetric(slowWatchers); events != 2*backlogMiB || slow != 0 {
+	if events, slow := m.readMetric(sentEvents)-eventsBefore, m.readMetric(slowWatchers); events != 2*versions || slow != 0 {
 		m.t.Errorf("etcd's metrics have %v events and %v slow watchers", events, slow)
 	}
 }
@@ -135,6 +142,17 @@ func (m *sharedMember) testCompactionDuringCatchUp() {
 	m.succeed(m.root.Compact(m.ctx, last, clientv3.WithCompactPhysical()))
 
 	if version, end, err := m.readVersions(stream, backlogMiB/2); !end.GetCanceled() || end.GetCompactRevision() != last {
+		m.t.Errorf("after version %d, the watch gets %v, %v", version, end, err)
+	}
+}
+
+// testCompactionOfQueuedEvents has fewer responses than etcd would keep for the client, although they are large.
+func (m *sharedMember) testCompactionOfQueuedEvents() {
+	const key, versions = "/blue/queued", 10
+	stream := m.openUnreadWatch(&pb.WatchCreateRequest{Key: []byte(key)})
+	m.succeed(m.root.Compact(m.ctx, putMiB(m.t, m.blue, key, versions), clientv3.WithCompactPhysical()))
+
+	if version, end, err := m.readVersions(stream, versions); version != versions {
 		m.t.Errorf("after version %d, the watch gets %v, %v", version, end, err)
 	}
 }

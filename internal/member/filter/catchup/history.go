@@ -32,8 +32,11 @@ type Database interface {
 
 // Limits bound the memory of the catch-up. One revision is never divided, so it can exceed each of them.
 type Limits struct {
-	// QueueBytes is how much a stream queues for its client, and ResponseBytes how much it sends at once.
-	QueueBytes, ResponseBytes int
+	// A stream queues etcd's responses until they exceed both QueueBytes and QueueResponses, and then one more for each watch. etcd
+	// keeps as many of any size, and no compaction can take those from the client.
+	QueueBytes, QueueResponses int
+	// ResponseBytes is how much a stream sends at once.
+	ResponseBytes int
 	// SegmentBytes is how much is read in one transaction, and CacheBytes how much of that is kept for all streams together.
 	SegmentBytes, CacheBytes int
 	// FragmentBytes is the size of etcd's fragments.
@@ -43,12 +46,14 @@ type Limits struct {
 // DefaultLimits returns the limits for an etcd with fragments of this size. A response is as large as the window of a gRPC stream,
 // and a segment is a little smaller than what the Database reads at once.
 func DefaultLimits(fragmentBytes int) Limits {
-	return Limits{QueueBytes: 1 << 20, ResponseBytes: 64 << 10, SegmentBytes: 768 << 10, CacheBytes: 32 << 20, FragmentBytes: fragmentBytes}
+	return Limits{
+		QueueBytes: 1 << 20, QueueResponses: 128, ResponseBytes: 64 << 10, SegmentBytes: 768 << 10, CacheBytes: 32 << 20, FragmentBytes: fragmentBytes,
+	}
 }
 
 // TinyLimits is like DefaultLimits, but lets a test reach each limit with a few small keys.
 func TinyLimits(fragmentBytes int) Limits {
-	return Limits{QueueBytes: 1, ResponseBytes: 2 * eventOverhead, SegmentBytes: 256, CacheBytes: 4 * minSegmentBytes, FragmentBytes: fragmentBytes}
+	return Limits{ResponseBytes: 2 * eventOverhead, SegmentBytes: 256, CacheBytes: 4 * minSegmentBytes, FragmentBytes: fragmentBytes}
 }
 
 // History reads the database for all streams of a member. It keeps what it has read last, so watches that resume together share

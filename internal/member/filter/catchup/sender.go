@@ -69,7 +69,7 @@ func (s *stream) takeWork() (messages []*message, missing gap) {
 			m.watch.queued = nil
 		}
 	}
-	s.queue, s.queuedBytes, s.queuedNotices = nil, 0, 0
+	s.queue, s.queuedBytes, s.queuedResponses, s.queuedNotices = nil, 0, 0, 0
 	signal(s.hasRoom)
 
 	if len(s.behind) > 0 {

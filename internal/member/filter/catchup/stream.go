@@ -33,8 +33,8 @@ type stream struct {
 	watches   map[int64]*watch
 	behind    []*watch // in the order of their turns
 
-	queue                      []*message
-	queuedBytes, queuedNotices int
+	queue                                       []*message
+	queuedBytes, queuedResponses, queuedNotices int
 	// epoch counts the responses without events. No event may be moved before one of them.
 	epoch int
 }
@@ -177,7 +177,7 @@ func (s *stream) takeEvents(w *watch, response *pb.WatchResponse) {
 	switch {
 	case w.isBehind():
 		w.missed = max(w.missed, last)
-	case s.queuedBytes >= s.history.limits.QueueBytes:
+	case w.queued != nil && s.queuedBytes > s.history.limits.QueueBytes && s.queuedResponses > s.history.limits.QueueResponses:
 		w.next, w.missed = first, last
 		s.awaitTurn(w)
 	default:
@@ -188,6 +188,7 @@ func (s *stream) takeEvents(w *watch, response *pb.WatchResponse) {
 
 // queueEvents adds the events to the watch's last message if it can, because a message costs more than an event.
 func (s *stream) queueEvents(w *watch, response *pb.WatchResponse) {
+	s.queuedResponses++
 	for _, event := range response.Events {
 		s.queuedBytes += weigh(event)
 	}

@@ -27,7 +27,7 @@ type watch struct {
 	missed int64
 	// hasEnded is true once the watch is canceled, or its position is compacted.
 	hasEnded bool
-	// queued is its last message, if later events may still join that.
+	// queued is its last message in the queue, or nil.
 	queued *message
 }
 

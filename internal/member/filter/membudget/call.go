@@ -245,7 +245,7 @@ func (c *Call) ChargeResponse(response any, isRead bool) error {
 	return nil
 }
 
-// ChargeMessage waits for room before gRPC encodes a large message of a stream. Until then, all watches share one copy of an event.
+// ChargeMessage waits for room before gRPC encodes a large message of a stream. Until then, watches that keep up share one copy of an event.
 func (c *Call) ChargeMessage(ctx context.Context, message any) error {
 	if !c.IsLimited() {
 		return nil
