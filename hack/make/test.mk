@@ -119,7 +119,7 @@ test-power-cuts: $(gotestsum) ## Cut the power of a disk inside the operations t
 
 # The last step takes one cluster through all etcd minor versions. Each member runs as a process of that version's test binary.
 .PHONY: test-lines
-test-lines: $(gotestsum) chromium $(ETCD34) ## Run the member's tests on the other etcd minor versions, and test upgrades between them
+test-lines: $(gotestsum) $(page_modules) chromium $(ETCD34) ## Run the member's tests on the other etcd minor versions, and test upgrades between them
 	@export GOWORK=off; for line in $(lines); do \
 		echo "etcd $$line"; \
 		$(GOTEST) -timeout 25m -modfile=hack/etcd/$$line/go.mod $(call tests,etcd$$line); \
