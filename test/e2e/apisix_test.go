@@ -24,7 +24,7 @@ import (
 // TestAPISIX verifies the requests that APISIX sends, with the EtcdUser of docs/client-examples.md. One
 // watch reports all changes. After the member restarts, the token is still valid, and a new watch resumes at the last revision.
 func TestAPISIX(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 15*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 1, withAuth(v1alpha1.AuthEnabled))
 	c.create(readClientRow(t, "APISIX").newUser(t, "apisix", true))

@@ -22,7 +22,7 @@ import (
 // or goes down during the upload, and that a new backup completes after the repair. A cluster does not bootstrap from
 // a backup while the store is down, or on a volume without enough space. The failing cases run concurrently.
 func TestBackupBadStore(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.S3Server)
+	tier.Declare(t, 145*tier.Seconds, tier.Kubelets, tier.S3Server)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())

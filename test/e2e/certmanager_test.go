@@ -46,7 +46,7 @@ func caIssuerSpec(secret string) map[string]any {
 // condition names the Certificate and the spec field, and no pod is created. Then the cluster forms, clients can use
 // their Secret, and members load a renewed certificate without a restart.
 func TestCertManager(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 25*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator(withFlag("--secret-interval=1s"))

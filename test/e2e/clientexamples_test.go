@@ -18,7 +18,7 @@ import (
 // TestClientExamples verifies that the example clients in docs/client-examples.md keep working after their first certificate
 // has expired and every member has restarted. It also verifies that CoreDNS resolves a name stored in etcd.
 func TestClientExamples(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 60*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	p := c.newFakePod(listLocalNodes(t)[0])

@@ -48,7 +48,7 @@ var faultModes = map[string]string{"fail": "not sent", "lose": ", lost", "die": 
 // or be followed by a crash. The cluster must reach the same state as in a baseline run without faults, with the same
 // numbers of creations, deletions and membership changes.
 func TestCrashSweep(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.FaultyOperator, tier.OlderLines)
+	tier.Declare(t, 890*tier.Seconds, tier.Kubelets, tier.FaultyOperator, tier.OlderLines)
 	t.Parallel()
 	sweep := &sweep{baselines: map[string]outcome{}, seed: sweepSeed(t), selection: cmp.Or(os.Getenv(sweepEnvVar), strconv.Itoa(defaultSampledRuns))}
 	sweep.random = rand.New(rand.NewPCG(sweep.seed, 0))

@@ -34,7 +34,7 @@ type dashboard struct {
 // TestDashboards verifies that every dashboard query returns data and that a stalled cluster fires its alert. A real
 // Prometheus scrapes the operator and the members, configured from config/monitoring by the Prometheus operator's code.
 func TestDashboards(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.S3Server)
+	tier.Declare(t, 70*tier.Seconds, tier.Kubelets, tier.S3Server)
 	t.Parallel()
 	ns := newNamespace(t)
 	server := ns.startPrometheus()

@@ -17,7 +17,7 @@ import (
 // TestEnableAuth verifies that turning authentication on does not disturb clients with NAME-client-tls. No write fails or
 // is lost, no member restarts, and a kube-apiserver still watches and compacts. Any other certificate loses its open watch.
 func TestEnableAuth(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 35*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("store", 3)
 	pod := c.newAPIServerPod()

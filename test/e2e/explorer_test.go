@@ -31,7 +31,7 @@ const controlPlaneTarget = "control-plane"
 // TestExplorerControlPlane verifies the explorer against the control plane's etcd, from a pod on the control plane
 // node. All values except Secrets are readable, writes are rejected, and a Deployment's changes appear live.
 func TestExplorerControlPlane(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.Browser)
+	tier.Declare(t, 35*tier.Seconds, tier.Kubelets, tier.Browser)
 	t.Parallel()
 	ns := newNamespace(t)
 	// The pod equals the one in config/explorer/kubeadm except for the certificate directory; the plugin's tests check

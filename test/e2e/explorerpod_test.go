@@ -22,7 +22,7 @@ import (
 // TestExplorerPod verifies that the multi-user explorer in config/explorer shows a cluster only to users with
 // permission to read its keys.
 func TestExplorerPod(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.Browser)
+	tier.Declare(t, 15*tier.Seconds, tier.Kubelets, tier.Browser)
 	t.Parallel()
 	ns, c := newNamespace(t), sharedCluster(t)
 	pod := ns.deployExplorer()

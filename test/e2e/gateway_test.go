@@ -17,7 +17,7 @@ import (
 // in plaintext, over HTTP/1.1 and HTTP/2. A watch closes cleanly when its member is drained, and later requests
 // succeed. With etcd authentication enabled, curl authenticates with a token.
 func TestGateway(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.OlderLines)
+	tier.Declare(t, 15*tier.Seconds, tier.Kubelets, tier.OlderLines)
 	t.Parallel()
 	ns := newNamespace(t)
 	tlsCluster := ns.createCluster("demo", 1)

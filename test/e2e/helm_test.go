@@ -18,7 +18,7 @@ import (
 // TestHelm verifies the chart's lifecycle next to another operator: install, upgrade, interrupted upgrade, uninstall,
 // and reinstall under another name. The managed cluster keeps serving without a restart, and its backup is unchanged.
 func TestHelm(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.Helm)
+	tier.Declare(t, 95*tier.Seconds, tier.Kubelets, tier.Helm)
 	t.Parallel()
 	ns := newNamespace(t)
 	first := ns.newHelmRelease("first")
@@ -60,7 +60,7 @@ func TestHelm(t *testing.T) {
 // its RoleBinding and leaves it a single permission. It manages the tenant's namespace again once Helm restores the
 // RoleBinding.
 func TestWatchedNamespaceLost(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.Helm)
+	tier.Declare(t, 30*tier.Seconds, tier.Kubelets, tier.Helm)
 	t.Parallel()
 	ns, tenant := newNamespace(t), newNamespace(t)
 	r, withChartOperator := ns.newHelmRelease("quorate"), withOperator(ns.name+"/"+operatorName)

@@ -22,7 +22,7 @@ const hostedPage = "docs/hosted-control-planes.md"
 // TestHostedControlPlanes verifies that two kube-apiservers share an EtcdCluster with the manifests and flags of
 // hostedPage. Neither needs or can read a key outside its prefix, etcd compacts, and removing one leaves the other working.
 func TestHostedControlPlanes(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 40*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	c := &cluster{newNamespace(t), "tenants"}
 	smaller := strings.NewReplacer("replicas: 3", "replicas: 1", "size: 20Gi", "size: 1Gi", "retention: 5m", "retention: 10s")

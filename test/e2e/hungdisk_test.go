@@ -13,7 +13,7 @@ import (
 // TestDiskHangs verifies that another member takes over and clients continue when writes to the leader's disk hang
 // while its process keeps running. The affected member is not replaced, and recovers when its disk responds again.
 func TestDiskHangs(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 20*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	before, w := c.identities(), c.startWriter("")

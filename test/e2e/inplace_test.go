@@ -16,7 +16,7 @@ import (
 // TestResizeInPlace verifies that resources and labels are changed on running pods. A request that no node can satisfy
 // restarts no member, and reverting the spec resolves the problem.
 func TestResizeInPlace(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 25*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	before := c.identities()
@@ -58,7 +58,7 @@ func TestResizeInPlace(t *testing.T) {
 // TestResizeBeyondQuota verifies that a member keeps its pod when a quota rejects the resize, because it would reject
 // a new pod too.
 func TestResizeBeyondQuota(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 5*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.createMemberQuota(1)
@@ -95,7 +95,7 @@ func TestQuotaAfterThePod(t *testing.T) {
 // TestResizeBeyondLimitRange verifies that a member keeps its pod when its new request or limit exceeds a LimitRange's
 // maximum, which is also the default limit.
 func TestResizeBeyondLimitRange(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 5*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(&corev1.LimitRange{Name: "small", Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{

@@ -22,7 +22,7 @@ import (
 
 // TestK9s verifies that the real k9s offers every shortcut, which it does not for a key that is taken, and presses one.
 func TestK9s(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.K9s)
+	tier.Declare(t, 10*tier.Seconds, tier.Kubelets, tier.K9s)
 	t.Parallel()
 	c := sharedCluster(t)
 	text, err := os.ReadFile(testEnv.repoPath("config/k9s/quorate.yaml"))

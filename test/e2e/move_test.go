@@ -115,7 +115,7 @@ func (c *cluster) assertUsersAndRevisionsMoved(revision int64) {
 // TestMoveControlPlane moves an etcd with TLS under a real kube-apiserver, which keeps its address and its certificate.
 // The API server lists nothing again, so a watch of its client stays open and gets every event.
 func TestMoveControlPlane(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 65*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	ns := newNamespace(t)
 	file := ns.writeClusterFile(newEtcdCluster("demo", 1, func(o *v1alpha1.EtcdCluster) { o.Spec.TLS.SecretRefs = ns.createTLSSecretsForMove() }))

@@ -33,7 +33,7 @@ const patroniTTL = 20 * time.Second
 // TestPatroni verifies that the standby takes over with every acknowledged row if the PostgreSQL leader is killed during a rollout
 // of etcd. The failover takes patroniTTL, or twice as long if etcd elects a new leader meanwhile, because that renews all leases.
 func TestPatroni(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 80*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	nodes := map[string]*postgres{}

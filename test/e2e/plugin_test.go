@@ -17,7 +17,7 @@ import (
 
 // TestPlugin verifies each command of `kubectl quorate` on one cluster, invoked through kubectl.
 func TestPlugin(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.Browser)
+	tier.Declare(t, 100*tier.Seconds, tier.Kubelets, tier.Browser)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())

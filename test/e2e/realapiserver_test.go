@@ -41,7 +41,7 @@ const (
 // docs/client-examples.md. The objects that real controllers create survive a kill of the etcd leader and a restart of that
 // API server.
 func TestRealAPIServer(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 55*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("store", 3)

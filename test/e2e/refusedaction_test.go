@@ -17,7 +17,7 @@ import (
 // a restore or the extra pod of a spec change. The conditions report the quota, and the change is applied once the
 // quota is removed. When a quota rejects larger volumes, a lost member gets a volume of the previous size.
 func TestRefusedActionStopsNothing(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 125*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("demo", 3)

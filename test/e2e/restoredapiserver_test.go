@@ -19,7 +19,7 @@ import (
 // TestRestoredAPIServer verifies that a second kube-apiserver needs no restart after its etcd is restored in place. An
 // informer converges to the restored objects, and the resource version keeps increasing.
 func TestRestoredAPIServer(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 80*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("store", 3)

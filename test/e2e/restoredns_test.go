@@ -24,7 +24,7 @@ import (
 // TestRestoreBeforeNamesResolve verifies that the first pod of a restore Job waits for a member's DNS name instead of
 // failing. The operator reaches a new member by IP address, so the Job can start before the name resolves.
 func TestRestoreBeforeNamesResolve(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 35*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())

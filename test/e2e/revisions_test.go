@@ -21,7 +21,7 @@ import (
 // TestRevisionsNeverRepeat verifies promise 12 for each of the three forks. Each one loses writes that a client has
 // seen. That client's watch must fail, and its lock must not match that of a later owner.
 func TestRevisionsNeverRepeat(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 90*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	t.Run("backup", func(t *testing.T) {
 		t.Parallel()

@@ -21,7 +21,7 @@ import (
 // TestServerNames verifies that external clients can connect through a user's Service once its address is in
 // spec.tls.serverNames. No member restarts for the new certificate.
 func TestServerNames(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 25*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator(withFlag("--secret-interval=1s"))

@@ -18,7 +18,7 @@ import (
 // TestStoreServer verifies the S3 fixture of the backup tests. Pods reach it by name over TLS. It can reject requests,
 // fill up, slow down and go down, and it keeps its data throughout.
 func TestStoreServer(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets, tier.S3Server)
+	tier.Declare(t, 25*tier.Seconds, tier.Kubelets, tier.S3Server)
 	t.Parallel()
 	ns := newNamespace(t)
 	st := ns.startStoreServer("store")

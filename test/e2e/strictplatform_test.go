@@ -25,7 +25,7 @@ import (
 // TestStrictPlatform verifies that a cluster is created, rolled, repaired, backed up and restored in a namespace whose
 // policies rewrite images and resources, inject a sidecar, assign users from a range, and require a label.
 func TestStrictPlatform(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 120*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	ns := newNamespace(t)
 	labels := map[string]string{"team": "storage"}

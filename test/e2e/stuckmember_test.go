@@ -23,7 +23,7 @@ import (
 // TestStuckMember verifies that a member which applies nothing leaves the client Service, that no other member can be
 // evicted meanwhile, and that it returns without being replaced.
 func TestStuckMember(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 60*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	before, stuck, healthy := c.identities(), c.memberName(2), c.memberNames()[:2]

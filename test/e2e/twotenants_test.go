@@ -23,7 +23,7 @@ import (
 // and back, without errors for clients that reload ca.crt in time. Another tenant that can get any certificate from
 // the same issuer is rejected both as a client and as a peer.
 func TestTwoTenantsOneIssuer(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 60*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	ns, otherTenant := newNamespace(t), newNamespace(t)
 	op := ns.installOperator(withFlag("--secret-interval=1s"))

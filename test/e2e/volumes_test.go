@@ -23,7 +23,7 @@ import (
 // change of StorageClass migrates the members with one extra member. If the class cannot expand volumes, a condition
 // reports that, and reverting the size resolves it.
 func TestVolumeGrows(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 80*tier.Seconds, tier.Kubelets)
 	t.Parallel()
 	ns := newNamespace(t)
 	expandableClass, fixedClass := ns.createStorageClass("grows", true), ns.createStorageClass("fixed", false)
