@@ -197,13 +197,16 @@ func TestGateClosesWithoutLeader(t *testing.T) {
 func TestFindingHoldsEtcd(t *testing.T) {
 	t.Parallel()
 	p := newSingleMember(t)
-	revision := putKey(t, p.etcd(), "k", "v")
+	revision, atBoot := putKey(t, p.etcd(), "k", "v"), p.report().Volume.LastStop.Revision
 	delayed := p.provenanceRequest(func(provenance *memberapi.Provenance) { provenance.HasStore = true })
 
 	p.recordFinding(&memberapi.Finding{Kind: memberapi.FindingBehind, Late: true})
 	p.requireCode("root", codes.OK)
 
 	p.recordFinding(&memberapi.Finding{Kind: memberapi.FindingBehind})
+	if got := p.report().Volume.LastStop.Revision; got != atBoot {
+		t.Errorf("after the finding, the volume seems to have had revision %d, and not %d", got, atBoot)
+	}
 	must(t, p.stop())
 	p.start()
 	if r := p.report(); r.State != memberapi.StateHeld || r.Etcd != nil || r.Log == nil || r.Database.Revision != revision {

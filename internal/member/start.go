@@ -60,6 +60,7 @@ func (m *Member) Boot() error {
 		}
 	})
 	m.SetStoppedPositions(disk.WAL, disk.Database)
+	m.UpdateView(func(v *control.View) { v.LastStop.Revision = disk.Database.LastPosition().Revision })
 	level, err := m.Config.LogLevel() // also validates etcd's settings before etcd starts
 	if err != nil && decision.Action != boot.Refuse && decision.Action != boot.StayRemoved {
 		decision = boot.Refusal(memberapi.ReasonBadConfig, advice.CorrectSpec, "%v.", err)

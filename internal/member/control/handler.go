@@ -82,7 +82,7 @@ type View struct {
 	Provenance memberapi.Provenance
 	// Database is the last applied entry, read together with LogEnd. It is nil until the volume has been read.
 	Database *memberapi.DatabasePosition
-	// LastStop is read together with Database.
+	// LastStop has its revision from the last boot, and its time from the last reading of Database.
 	LastStop memberapi.LastStop
 }
 
@@ -156,9 +156,9 @@ func (h *Handler) ResetCrashes() {
 // SetStoppedPositions stores in the view the last entries of the WAL and the database, and the member list of a halted or held
 // member. The operator chooses a survivor by these values, so they must be read while etcd is stopped.
 func (h *Handler) SetStoppedPositions(wal volume.WAL, db volume.Database) {
-	lastStop := memberapi.LastStop{Revision: db.LastPosition().Revision, WrittenUnix: max(0, h.Layout.LastWritten().Unix())}
+	written := max(0, h.Layout.LastWritten().Unix())
 	h.UpdateView(func(v *View) {
-		v.LastStop = lastStop
+		v.LastStop.WrittenUnix = written
 		v.LogEnd, v.Database, v.Members = wal.LastPosition(), new(db.LastPosition()), nil
 		if v.Record.Halted != "" || v.Provenance.Holds() {
 			v.Members = db.Members

@@ -93,7 +93,8 @@ type Volume struct {
 
 // LastStop is how the agent has found the volume while etcd did not run. It does not change when etcd starts.
 type LastStop struct {
-	// Revision is that of the database, or zero if there is none.
+	// Revision is that of the database, or zero if there is none. It also stays when a finding stops etcd, which may have caught up
+	// by then. An older copy would otherwise pass for one that has the last write.
 	Revision int64 `json:"revision,omitempty"`
 	// WrittenUnix is when the revision last rose while the member served, in seconds since 1970, or zero if that is unknown.
 	WrittenUnix int64 `json:"writtenUnix,omitempty"`
