@@ -22,7 +22,7 @@ import (
 // changes their cluster. Each runs once with TLS, and once with a password over plaintext. None is restarted, and none is logged out.
 // Interruptions are logged but not asserted, because they depend on the machine's load.
 func TestApplications(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Loopback, tier.Root, tier.Applications)
+	tier.Declare(t, 160*tier.Seconds, tier.Loopback, tier.Root, tier.Applications)
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())
 	c := ns.createReadyCluster("demo", 3, withAuth(v1alpha1.AuthEnabled), func(o *v1alpha1.EtcdCluster) {

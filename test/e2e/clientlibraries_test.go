@@ -27,7 +27,7 @@ const (
 // TestClientLibraries verifies that the examples for Node.js, Go and Python in docs/client-examples.md keep writing, keep two leases, and
 // receive every event of a watch while `kubectl quorate restart` restarts all members.
 func TestClientLibraries(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Loopback, tier.Root, tier.Applications)
+	tier.Declare(t, 30*tier.Seconds, tier.Loopback, tier.Root, tier.Applications)
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	p := c.newFakePod(hostNode)

@@ -90,7 +90,7 @@ func (c *cluster) waitForProtection() {
 // TestDeleteByLabel verifies that no write is lost when the clean-up command for a deleted cluster hits a running one
 // whose PVCs are not protected.
 func TestDeleteByLabel(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured)
+	tier.Declare(t, 105*tier.Seconds)
 	t.Parallel()
 	t.Run("with the CAs", testDeleteByLabelHeals)
 	t.Run("without the CAs", testDeleteByLabelRescue)

@@ -19,7 +19,7 @@ import (
 // TestEvictionsBehindDNSCache evicts a follower, and then the leader as soon as the budget allows it, as an upgrade of the nodes does.
 // DNS meanwhile has the follower's former address, to which the third member would forward renewals once that follower leads.
 func TestEvictionsBehindDNSCache(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 235*tier.Seconds, tier.Kubelets)
 	const rounds, sessions, sessionSeconds = 10, 8, 5
 	cacheDNSFor30Seconds(t)
 	c := newNamespace(t).createReadyCluster("demo", 3)

@@ -24,7 +24,7 @@ import (
 //
 // It is not parallel, so that other tests do not affect the operator's memory.
 func TestHostileMember(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 65*tier.Seconds, tier.Kubelets)
 	tenant, otherTenant := newNamespace(t), newNamespace(t)
 	otherTenant.grantMetricsAccess("collector")
 	token := otherTenant.createServiceAccount("collector")

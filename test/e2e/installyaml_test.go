@@ -17,7 +17,7 @@ import (
 //
 // It is not parallel, because it removes the operator that other tests use.
 func TestInstallYAML(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 55*tier.Seconds, tier.Kubelets)
 	manifests := buildInstallYAML(t)
 	uninstallQuorate(t)
 	installQuorate(t, "-f", manifests)

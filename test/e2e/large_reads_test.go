@@ -30,7 +30,7 @@ func withMemoryLimit(limit string) clusterOption {
 // TestLargeReadsKillNoMember has twelve clients that list 100 MB at once from one member, whose limit is twice its quota. It then
 // lets one read exceed that limit, which the status must report.
 func TestLargeReadsKillNoMember(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 50*tier.Seconds, tier.Kubelets)
 	const keys, readers = 100, 12
 	c := newNamespace(t).createReadyCluster("demo", 3, withStorageSize("1Gi"), withMemoryLimit("512Mi"))
 	writer := c.client()

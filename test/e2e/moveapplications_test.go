@@ -16,7 +16,7 @@ import (
 // TestApplicationsMove moves an etcd with passwords under the applications of TestApplications. None is restarted or reconfigured, and
 // Patroni keeps its lock. The client that stands for APISIX is left out, because it does not log in again, as the preview says.
 func TestApplicationsMove(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Loopback, tier.Root, tier.Applications)
+	tier.Declare(t, 25*tier.Seconds, tier.Loopback, tier.Root, tier.Applications)
 	ns := newNamespace(t)
 	ns.startPlainEtcd()
 	old := &cluster{ns, "old"}

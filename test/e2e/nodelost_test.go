@@ -23,7 +23,7 @@ import (
 // TestNodeRemoved verifies that the leader is replaced on another node under a new ID when its node is removed
 // permanently, with its volumes and its Node object.
 func TestNodeRemoved(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 95*tier.Seconds, tier.Kubelets)
 	c := newNamespace(t).createReadyCluster("demo", 3, withNodeSharing)
 	v := c.chooseVictim()
 	before := c.identities()
@@ -117,7 +117,7 @@ func (c *cluster) assertUnchanged(before identities) {
 // TestQuorumLost verifies that the cluster reports the loss of quorum when two of three nodes lose power, and that the
 // operator deletes, removes and restarts nothing until they return.
 func TestQuorumLost(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 50*tier.Seconds, tier.Kubelets)
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	keys := c.writeKeys("before", 20)
 	before := c.identities()

@@ -122,7 +122,7 @@ func (c *cluster) waitForFailover(v victim) *v1alpha1.EtcdCluster {
 // TestNodeStopped verifies that the cluster keeps serving and reports the missing node when the leader's node loses
 // power. The member returns with the same ID and volume.
 func TestNodeStopped(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 35*tier.Seconds, tier.Kubelets)
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	before := c.waitForReady()
 	volumes := c.volumeNames()

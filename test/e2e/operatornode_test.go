@@ -15,7 +15,7 @@ import (
 // TestOperatorNodeLost verifies that the operator starts on another node and updates the status within a minute when
 // the node that runs it and a member loses power. Clients keep writing.
 func TestOperatorNodeLost(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 60*tier.Seconds, tier.Kubelets)
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	before, lostNode := c.identities(), operatorNode(t)
 	w := c.startWriter(c.otherMemberNode(lostNode))

@@ -15,7 +15,7 @@ import (
 // out-of-service taint, and then replaces the member on another node. If the node returns later, the old member does
 // not rejoin.
 func TestNodeOutOfService(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 55*tier.Seconds, tier.Kubelets)
 	c := newNamespace(t).createReadyCluster("demo", 3, withNodeSharing)
 	keys := c.writeKeys("before", 20)
 	v := c.chooseVictim()

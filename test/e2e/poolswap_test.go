@@ -22,7 +22,7 @@ import (
 // TestNodePoolSwap verifies a blue-green upgrade with local volumes: all nodes are cordoned and drained, none is
 // deleted, and no write fails. Only one node is added. Emptied nodes stand in for the rest of the new pool.
 func TestNodePoolSwap(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 160*tier.Seconds, tier.Kubelets)
 	oldPool := listWorkerNames(t)
 	newNode := addCordonedNode(t)
 	c := newNamespace(t).createReadyCluster("demo", 3, func(o *v1alpha1.EtcdCluster) {
@@ -64,7 +64,7 @@ func TestNodePoolSwap(t *testing.T) {
 // TestDrainOfJoiningMember verifies an upgrade that drains the node of a replacement before it votes. Its new volume stays
 // while all nodes are cordoned, and then the member moves again without a person.
 func TestDrainOfJoiningMember(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 90*tier.Seconds, tier.Kubelets)
 	oldPool := listWorkerNames(t)
 	spareNode := addCordonedNode(t)
 	c := newNamespace(t).createReadyCluster("demo", 3, func(o *v1alpha1.EtcdCluster) {

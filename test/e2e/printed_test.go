@@ -58,7 +58,7 @@ func TestPrintedCommandsCure(t *testing.T) {
 
 // TestPrintedCommandsCureNodes is TestPrintedCommandsCure for the faults of nodes, which need exclusive use of the Kubernetes.
 func TestPrintedCommandsCureNodes(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 240*tier.Seconds, tier.Kubelets)
 	for fault, plays := range map[string]incidents{
 		"unschedulable": {"taint": (*incident).closedNode},
 		"node":          {"lost": (*incident).lostNode},

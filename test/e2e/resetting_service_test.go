@@ -81,7 +81,7 @@ func (s *resettingService) forwardLocked(c *cluster, endpoint string) (string, e
 // TestRolloutBehindResettingService has writers that always have a request in flight. If the members left the Service before they
 // moved their clients, each writer would be reset at least once.
 func TestRolloutBehindResettingService(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 30*tier.Seconds, tier.Kubelets)
 	const writers = 60
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	service := &resettingService{targets: map[*tlsRelay]string{}, forwards: map[string]string{}}

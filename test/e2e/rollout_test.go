@@ -93,7 +93,7 @@ func TestBadConfigRefused(t *testing.T) {
 // TestRolloutWithOneMemberAway verifies that a rollout restarts no member while one is down for an unrelated reason,
 // and completes once that member returns.
 func TestRolloutWithOneMemberAway(t *testing.T) {
-	tier.Declare(t, tier.Unmeasured, tier.Kubelets)
+	tier.Declare(t, 65*tier.Seconds, tier.Kubelets)
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	v := c.chooseVictim()
 	w := c.startWriter(v.otherNode)
