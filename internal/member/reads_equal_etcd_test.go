@@ -79,7 +79,8 @@ func newTwins(t *testing.T, p *pod, seed uint64) *twins {
 	must(t, err)
 	t.Cleanup(func() { _ = conn.Close() })
 
-	member := newEtcdClient(t, clientv3.Config{TLS: p.cas.client.clientTLS("root"), DialOptions: []grpc.DialOption{grpc.WithStaticStreamWindowSize(streamWindow)}}, p)
+	smallWindow := []grpc.DialOption{grpc.WithStaticStreamWindowSize(streamWindow)}
+	member := newEtcdClient(t, clientv3.Config{TLS: p.cas.client.clientTLS("root"), DialOptions: smallWindow}, p)
 	w := &twins{t: t, random: rand.New(rand.NewPCG(seed, 0)), conns: [2]*grpc.ClientConn{member.ActiveConnection(), conn}, revision: 1}
 	for range 3 {
 		pair := [2]*recordedStream{openRecordedStream(t, w.conns[0]), openRecordedStream(t, w.conns[1])}

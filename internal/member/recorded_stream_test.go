@@ -90,7 +90,8 @@ func (s *recordedStream) recordEvents(response *pb.WatchResponse) {
 	w := s.watches[response.WatchId]
 	for _, event := range response.Events {
 		if revision := event.Kv.ModRevision; revision <= w.complete || revision > response.Header.Revision || w.isEnded {
-			s.t.Errorf("watch %d is complete up to revision %d, and gets revision %d in a response of %d", response.WatchId, w.complete, revision, response.Header.Revision)
+			s.t.Errorf("watch %d is complete up to revision %d, and gets revision %d in a response of %d",
+				response.WatchId, w.complete, revision, response.Header.Revision)
 		}
 		w.log = append(w.log, fmt.Sprint(event.Type, " ", describeKey(event.Kv), " after ", describeKey(event.PrevKv)))
 	}

@@ -129,7 +129,8 @@ func (s *readsServers) compareAll(ctx context.Context) (map[string]readsResult, 
 				if err != nil {
 					return nil, err
 				}
-				printResult(fmt.Sprintf("%s.%s.%s.%d.speedup", work.name, protocol, caller, s.keys), plain.duration.Seconds()/member.duration.Seconds(), "ratio", atLeast(1))
+				name := fmt.Sprintf("%s.%s.%s.%d.speedup", work.name, protocol, caller, s.keys)
+				printResult(name, plain.duration.Seconds()/member.duration.Seconds(), "ratio", atLeast(1))
 				if caller == "root" && protocol == "grpc" {
 					results[work.name] = member
 				}
