@@ -85,6 +85,7 @@ lint-lines: $(golangci_lint)
 	@export GOWORK=off; for line in $(lines); do \
 		go list $(lines_flags) -mod=readonly -deps -test $(lines_packages) >/dev/null || exit 1; \
 		tree=dist/_lint/$$line; rm -rf $$tree; mkdir -p $$tree/cmd; \
-		cp hack/etcd/$$line/go.* $$tree/; cp -r cmd/member $$tree/cmd/; cp -r internal $$tree/; cp -r --parents test/bareetcd test/cure test/pagecache test/promise test/tier test/startrace $$tree/; \
+		cp hack/etcd/$$line/go.* $$tree/; cp -r cmd/member $$tree/cmd/; cp -r internal $$tree/; \
+		cp -r --parents test/bareetcd test/cure test/freeport test/pagecache test/promise test/realetcd test/tier test/startrace $$tree/; \
 		(cd $$tree && $(fewer_collections) "$(CURDIR)/$(golangci_lint)" run --config "$(CURDIR)/.golangci.yml" --build-tags etcd$${line/./} $(lines_packages)); \
 	done

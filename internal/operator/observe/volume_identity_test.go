@@ -75,7 +75,9 @@ func TestVolumeIdentity(t *testing.T) {
 		"an export under a new name":          {recorded: nfs, current: nfs, isRenamed: true},
 		"an export that is provisioned again": {recorded: nfs, current: nfs, isRenamed: true, isProvisioned: true, isCopy: true},
 		"a directory under a new name":        {recorded: localVolume("a", "/d"), current: localVolume("a", "/d"), isRenamed: true},
-		"a directory, provisioned again":      {recorded: localVolume("a", "/d"), current: localVolume("a", "/d"), isRenamed: true, isProvisioned: true, isCopy: true},
+		"a directory, provisioned again": {
+			recorded: localVolume("a", "/d"), current: localVolume("a", "/d"), isRenamed: true, isProvisioned: true, isCopy: true,
+		},
 		"that directory on another node":      {recorded: localVolume("a", "/d"), current: localVolume("b", "/d"), isRenamed: true, isCopy: true},
 		"a node with a new name":              {recorded: localVolume("a", "/d"), current: localVolume("b", "/d")},
 		"another directory":                   {recorded: localVolume("a", "/d"), current: localVolume("a", "/e"), isCopy: true},
