@@ -24,7 +24,7 @@ func TestReportFieldsAreClassified(t *testing.T) {
 		Etcd.ClusterID Etcd.MemberID Etcd.Leader Etcd.Stalled Etcd.IsLearner Etcd.Voters Etcd.Term Etcd.Quota Etcd.Version Etcd.Storage
 		Etcd.Downgrade Etcd.Alarms Etcd.Auth.Enabled Etcd.Auth.Revision Etcd.Isolated Etcd.Corrupt Etcd.NoSpace Etcd.NoProgress
 		Etcd.VolumeNearlyFull Etcd.Defragmenting Etcd.Defragmented Etcd.Ready Etcd.Drained Etcd.Clients.Policy Etcd.Fences Etcd.Receiving
-		PendingStart Volume.Provenance Etcd.ColdStart Etcd.WriteStop Etcd.Withheld Etcd.Differences`)
+		PendingStart Volume.Provenance Volume.KeepsNode Etcd.ColdStart Etcd.WriteStop Etcd.Withheld Etcd.Differences`)
 	newReport := func() *memberapi.Report { return &memberapi.Report{Etcd: &memberapi.Etcd{}, Trust: &memberapi.Trust{}} }
 	report := newReport()
 	var visit func(prefix string, parent reflect.Value)
