@@ -126,7 +126,7 @@ func (a *application) startSeaweedFS() {
 func (a *application) startPatroni() {
 	a.t.Helper()
 	url := "http://" + a.startPostgres(a.name, a.name, a.example("patroni")).apiAddress
-	a.set.leaderLocks[a.name] = leaderLock{}
+	a.set.leaderLocks[a.name], a.set.patroniURLs = leaderLock{}, append(a.set.patroniURLs, url)
 	a.probeWrites(func(ctx context.Context, value string) error {
 		if _, err := callApplication(ctx, http.MethodGet, url+"/primary", ""); err != nil {
 			return err

@@ -78,6 +78,8 @@ type applicationSet struct {
 	publisher *clientv3.Client
 	// leaderLocks holds the lock of each Patroni by its scope.
 	leaderLocks map[string]leaderLock
+	// patroniURLs holds the address of each Patroni's API.
+	patroniURLs []string
 }
 
 // startApplications returns when all applications work. The cluster needs authentication and spec.tls.plaintext.

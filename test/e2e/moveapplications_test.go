@@ -3,7 +3,11 @@
 package e2e
 
 import (
+	"context"
 	"errors"
+	"fmt"
+	"net/http"
+	"strings"
 	"testing"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -13,8 +17,8 @@ import (
 	"github.com/quorate/quorate/test/tier"
 )
 
-// TestApplicationsMove moves an etcd with passwords under the applications of TestApplications. None is restarted or reconfigured, and
-// Patroni keeps its lock. The client that stands for APISIX is left out, because it does not log in again, as the preview says.
+// TestApplicationsMove moves an etcd with passwords under the applications of TestApplications. None is restarted, and Patroni, which is
+// paused as the preview says, keeps its lock. The client that stands for APISIX is left out, because it does not log in again.
 func TestApplicationsMove(t *testing.T) {
 	tier.Declare(t, 25*tier.Seconds, tier.Loopback, tier.Root, tier.Applications)
 	ns := newNamespace(t)
@@ -30,12 +34,33 @@ func TestApplicationsMove(t *testing.T) {
 	}
 	s.waitForStartup()
 
+	s.setPatroniPaused(true)
 	out := old.runPlugin("import", "old", "--into", "demo", "--etcd-password-secret=old-root/password", "--yes")
 	assertContains(t, out, "APISIX")
+	assertContains(t, out, "Patroni")
 	ns.waitForStatefulSet("old", 0)
 	s.waitForProbes("move")
 	s.logGaps("move")
+	s.setPatroniPaused(false)
+	s.waitForProbes("resumption")
 	s.assertLocksKept("move")
+}
+
+// setPatroniPaused does what patronictl pause and resume do, and waits until each Patroni has noticed it.
+func (s *applicationSet) setPatroniPaused(isPaused bool) {
+	s.t.Helper()
+	for _, url := range s.patroniURLs {
+		eventually(s.t, mediumTimeout, fmt.Sprint("Patroni's pause is ", isPaused), func(ctx context.Context) error {
+			if _, err := callApplication(ctx, http.MethodPatch, url+"/config", fmt.Sprintf(`{"pause": %t}`, isPaused)); err != nil {
+				return err
+			}
+			state, err := callApplication(ctx, http.MethodGet, url+"/patroni", "")
+			if err == nil && strings.Contains(state, `"pause": true`) != isPaused {
+				return fmt.Errorf("its state is %s", state)
+			}
+			return err
+		})
+	}
 }
 
 // addSourceUser creates the application's user directly in etcd.

@@ -84,7 +84,8 @@ func (n narrator) preview(ctx context.Context, target *v1alpha1.EtcdCluster, isC
 	old, auth := n.source.Etcd(), n.source.DescribeAuthChange(target)
 	p.Clients, p.Notes = append(p.Clients, auth.LockedOut...), append(p.Notes, auth.Notes...)
 	if old.HasAuth {
-		p.Clients = append(p.Clients, "Clients that log in again only by a timer, such as APISIX, fail until then, because old tokens end. Restart them.")
+		p.Clients = append(p.Clients, "Clients that log in again only by a timer, such as APISIX, fail until then, because old tokens end. Restart them.",
+			"Patroni 3.0 may restart PostgreSQL for that reason. Pause it for the move.")
 	}
 	p.Clients = append(p.Clients, "Clients that pin etcd's cluster ID, such as Cilium's ClusterMesh, reconnect or exit.")
 	p.Notes = append(p.Notes, describeAccess(target, old.HasAuth)...)
