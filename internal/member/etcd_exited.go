@@ -144,7 +144,7 @@ func isDatabaseOpened(e zapcore.Entry) bool {
 // syncReplacedDatabase makes the rename durable with which a snapshot from the leader replaces the database. It runs inside etcd's
 // call of the logger, the only hook before the next step: etcd closes the old database, and thereby writes the snapshot's index into it.
 // If a power cut undid the rename, the member would start on its old keys, and take them for those of the snapshot.
-// The case "replaced database on ext4" of the test shows it in most runs.
+// keepOldDatabaseOpen makes that rare, but only this sync excludes it.
 //
 // Affects: etcd 3.5, 3.6 and 3.7.
 // Tests: TestPowerCuts.

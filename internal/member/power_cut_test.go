@@ -173,6 +173,7 @@ func prepareJoinCuts(voterSettings ...func(*server.Config)) func(*testing.T) cut
 			keys, c := getAllKeys(t, voter), voter.etcd()
 			p := newMember(t, []*pod{voter}, cut.configure)
 			req := addLearner(t, []*pod{voter}, p)
+			wasCut := false
 			interrupted := p.cutDuring(cut, func(ctx context.Context) bool {
 				r, err := p.control().Report(ctx)
 				switch {
@@ -182,11 +183,14 @@ func prepareJoinCuts(voterSettings ...func(*server.Config)) func(*testing.T) cut
 					_, _ = p.control().Join(ctx, req)
 				case r.State == memberapi.StateRunning && r.Etcd != nil && r.Etcd.IsLearner:
 					_, _ = c.MemberPromote(ctx, uint64(req.MemberID))
+				case cut.Pattern == replacedDatabase: // The old database stays open until after the member is ready.
+					return p.isReady() && wasCut
 				default:
 					return p.isReady()
 				}
 				return false
 			}, func() {
+				wasCut = true
 				if received := volume.ReadDatabase(p.layout()).Received; cut.Pattern == replacedDatabase && len(received) > 0 {
 					promise.Broken(t, "the replaced database is back, although etcd has begun to write the index %d into it", received[0])
 				}
