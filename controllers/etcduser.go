@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -140,6 +141,9 @@ func (r *EtcdUserReconciler) publishUser(ctx context.Context, u *v1alpha1.EtcdUs
 	}
 	if stalled := meta.FindStatusCondition(updated.Status.Conditions, v1alpha1.ConditionStalled); stalled != nil {
 		r.recordEvent(updated, nil, true, stalled.Reason, "Stall", stalled.Message)
+	}
+	if space := meta.FindStatusCondition(updated.Status.Conditions, v1alpha1.ConditionSpaceLow); space != nil && space.Status == metav1.ConditionTrue {
+		r.recordEvent(updated, nil, true, space.Reason, "MeasureSpace", space.Message)
 	}
 	return nil
 }

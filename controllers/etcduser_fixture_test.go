@@ -151,6 +151,14 @@ func (f *usersFixture) addUser(name string, credentials v1alpha1.Credentials) *v
 	return u
 }
 
+// updateUser reads u again, and stores it after change.
+func (f *usersFixture) updateUser(u *v1alpha1.EtcdUser, change func()) {
+	f.t.Helper()
+	get(f.t, client.ObjectKeyFromObject(u), u)
+	change()
+	update(f.t, u)
+}
+
 // syncUsers reconciles until no work is left, and returns the delay until the next reconcile.
 func (f *usersFixture) syncUsers() time.Duration {
 	f.t.Helper()

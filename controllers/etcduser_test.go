@@ -186,13 +186,13 @@ func TestUserDrift(t *testing.T) {
 		t.Errorf("the status is %+v", auth)
 	}
 
-	for _, letter := range []string{"x", "y", "z"} {
+	for _, letter := range []string{"x", "y", "z", "w"} {
 		f.must(f.root.RoleAdd(ctx, strings.Repeat(letter, 25<<10)))
 	}
 	f.syncUsers()
-	f.wantUser("one", reason.TooManyUsers, "64 KiB")
+	f.wantUser("one", reason.TooManyUsers, "96 KiB")
 	cleanUp := cure.Follow(t, advice.DeleteUnusedAccounts).Reached(f.readUserMessage("one"))
-	for _, letter := range []string{"x", "y", "z"} {
+	for _, letter := range []string{"x", "y", "z", "w"} {
 		f.must(f.root.RoleDelete(ctx, strings.Repeat(letter, 25<<10)))
 	}
 	f.clockOffset += time.Minute

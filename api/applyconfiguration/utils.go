@@ -154,6 +154,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.ObservedScheduleApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("OperatorJobSettings"):
 		return &apiv1alpha1.OperatorJobSettingsApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("PasswordSource"):
+		return &apiv1alpha1.PasswordSourceApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("PendingApproval"):
 		return &apiv1alpha1.PendingApprovalApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Permission"):

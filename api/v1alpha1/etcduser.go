@@ -21,6 +21,7 @@ import (
 // +kubebuilder:printcolumn:name=Reason,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`,description="Why the user is ready or not."
 // +kubebuilder:printcolumn:name=Age,type=date,JSONPath=`.metadata.creationTimestamp`,description="Time since the object was created."
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 63",fieldPath=".metadata",reason=FieldValueInvalid,message="metadata.name must be at most 63 characters, because it is part of the name of a Secret; choose a shorter name"
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.passwordFrom) || self.spec.passwordFrom.secretName != self.spec.clusterName + '-user-' + self.metadata.name",fieldPath=".spec.passwordFrom.secretName",reason=FieldValueInvalid,message="spec.passwordFrom.secretName cannot be CLUSTER-user-NAME, because Quorate writes the certificate into that Secret; give yours another name"
 type EtcdUser struct {
 	metav1.TypeMeta `json:",inline"`
 
@@ -55,6 +56,8 @@ type EtcdUserList struct {
 // EtcdUserSpec is the desired state of a user.
 //
 // +kubebuilder:validation:XValidation:rule=`has(self.permissions) != (has(self.admin) && self.admin)`,message="specify exactly one of spec.permissions and spec.admin: true"
+// +kubebuilder:validation:XValidation:rule=`!has(self.username) && !has(self.passwordFrom) || self.credentials == 'Password'`,message="spec.username and spec.passwordFrom need spec.credentials: Password"
+// +kubebuilder:validation:XValidation:rule=`!has(self.username) || self.username != self.clusterName + '-client'`,fieldPath=".username",message="spec.username cannot be CLUSTER-client, which is the user of the shared client certificate; choose another name"
 type EtcdUserSpec struct {
 	// Name of the EtcdCluster in the same namespace. No default. Immutable.
 	// +kubebuilder:validation:XValidation:rule=`self == oldSelf`,message="spec.clusterName is immutable; create another EtcdUser for the other cluster"
@@ -70,6 +73,25 @@ type EtcdUserSpec struct {
 	// +kubebuilder:default=Certificate
 	// +optional
 	Credentials Credentials `json:"credentials,omitempty"`
+
+	// The name with which the application logs in. It stays the same if the EtcdUser is created
+	// again. It needs `credentials: Password`, and cannot be root, CLUSTER-client or a user that
+	// Quorate did not create. At most 50 letters, digits and . _ @ -. Default: quorate-NAME-UID.
+	// +kubebuilder:validation:Pattern=`^[A-Za-z0-9_][-A-Za-z0-9_.@]*$`
+	// +kubebuilder:validation:MaxLength=50
+	// +kubebuilder:validation:XValidation:rule=`self != 'root' && !self.startsWith('quorate-')`,message="spec.username cannot be root or begin with quorate-, because Quorate uses these names; for all permissions, set spec.admin: true"
+	// +optional
+	Username string `json:"username,omitempty"`
+
+	// A Secret of your own with the password, for example from a secret manager. The password is not
+	// copied into the user's Secret. It needs `credentials: Password`. Default: a random password.
+	// +optional
+	PasswordFrom *PasswordSource `json:"passwordFrom,omitempty"`
+
+	// Whether the user is locked out. Its requests fail and its watches end. Its keys stay, except
+	// those whose leases expire. Its credentials work again once this is false. Default: false.
+	// +optional
+	Suspend bool `json:"suspend,omitempty"`
 
 	// How long the user's certificate is valid, such as 1825d; between 1h and 87600h, and never
 	// longer than its CA. Use a long one for an application that reads its certificate only at
@@ -93,8 +115,8 @@ type EtcdUserSpec struct {
 	// +optional
 	Admin bool `json:"admin,omitempty"`
 
-	// Limits on the load that the user puts on each member. A request over a limit waits for up to
-	// one second, or fails with ResourceExhausted. Changes apply without a restart. Default: no limits.
+	// Limits on the user's load and space. A request over a rate waits for up to one second. A request
+	// that is refused fails with ResourceExhausted. Changes apply without a restart. Default: no limits.
 	// +optional
 	Limits UserLimits `json:"limits,omitzero"`
 
@@ -106,7 +128,25 @@ type EtcdUserSpec struct {
 	SecretMetadata Metadata `json:"secretMetadata,omitzero"`
 }
 
-// UserLimits bounds the load of one user. Each member counts separately, and allows a burst of one second's amount.
+// PasswordSource names the password of an EtcdUser.
+type PasswordSource struct {
+	// Secret in the same namespace. Its annotation etcd.quorate.dev/password-for must have the name of
+	// this EtcdUser. It may be created later. No default.
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
+	// +kubebuilder:validation:MaxLength=253
+	// +required
+	SecretName string `json:"secretName"`
+
+	// The key of the password in that Secret. The password has at most 72 bytes. Line breaks at its
+	// end and a byte order mark are not part of it. Default: password.
+	// +kubebuilder:validation:Pattern=`^[-._a-zA-Z0-9]+$`
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:default=password
+	// +optional
+	Key string `json:"key,omitempty"`
+}
+
+// UserLimits bounds the load and the space of one user. Each member counts the rates separately, and allows a burst of one second's amount.
 type UserLimits struct {
 	// Requests per second on each member; between 1 and 1000000. Lease renewals are never limited.
 	// Default: no limit.
@@ -124,6 +164,28 @@ type UserLimits struct {
 	// +kubebuilder:validation:XValidation:rule=`bytesBetween('1Ki', '1Gi')`,message="spec.limits.writtenBytesPerSecond must be between 1Ki and 1Gi; omit it for no limit"
 	// +optional
 	WrittenBytesPerSecond *resource.Quantity `json:"writtenBytesPerSecond,omitempty"`
+
+	// Bytes of keys and values per second that each member sends to the user, such as 10Mi; between
+	// 1Ki and 1Gi. A single larger response is sent, and counts against the following seconds. The
+	// events of a watch wait instead of failing. Default: no limit.
+	// +kubebuilder:validation:XIntOrString
+	// +kubebuilder:validation:Pattern=`^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$`
+	// +kubebuilder:validation:MaxLength=20
+	// +kubebuilder:validation:XValidation:rule=`string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')`,message="spec.limits.readBytesPerSecond must be a whole number of bytes, with or without a suffix, such as 1Mi"
+	// +kubebuilder:validation:XValidation:rule=`bytesBetween('1Ki', '1Gi')`,message="spec.limits.readBytesPerSecond must be between 1Ki and 1Gi; omit it for no limit"
+	// +optional
+	ReadBytesPerSecond *resource.Quantity `json:"readBytesPerSecond,omitempty"`
+
+	// Size of the live keys and values below the prefixes that the user may write, such as 100Mi;
+	// between 1Ki and 128Gi. It applies to the whole cluster, and history does not count. Above it,
+	// the user's writes fail if they would add to that size. Default: no limit.
+	// +kubebuilder:validation:XIntOrString
+	// +kubebuilder:validation:Pattern=`^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$`
+	// +kubebuilder:validation:MaxLength=20
+	// +kubebuilder:validation:XValidation:rule=`string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')`,message="spec.limits.space must be a whole number of bytes, with or without a suffix, such as 1Mi"
+	// +kubebuilder:validation:XValidation:rule=`bytesBetween('1Ki', '128Gi')`,message="spec.limits.space must be between 1Ki and 128Gi; omit it for no limit"
+	// +optional
+	Space *resource.Quantity `json:"space,omitempty"`
 }
 
 // Credentials specifies how a user authenticates.
@@ -173,17 +235,22 @@ type EtcdUserStatus struct {
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// Name of the user and of its role in etcd. Set once the user has been ready.
+	// Name of the user in etcd. Set once its credentials have worked.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	Username string `json:"username,omitempty"`
 
-	// Name of the Secret with the credentials. Set once the user has been ready.
+	// Name of the Secret with the credentials. Set once they have worked.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	SecretName string `json:"secretName,omitempty"`
 
-	// The user's conditions: Ready, and Stalled while you have to act.
+	// ID of the etcd cluster in which the password last worked. A restore changes that ID.
+	// +kubebuilder:validation:MaxLength=16
+	// +optional
+	ClusterID string `json:"clusterID,omitempty"`
+
+	// The user's conditions: Ready, SpaceLow with a space limit, and Stalled while you have to act.
 	// +kubebuilder:validation:MaxItems=8
 	// +listType=map
 	// +listMapKey=type
@@ -198,6 +265,13 @@ type EtcdUserStatus struct {
 	Diagnoses []Diagnosis `json:"diagnoses,omitempty"`
 }
 
+// Types of conditions that only an EtcdUser has.
+const (
+	// ConditionSpaceLow: True: the user's keys take at least 80% of spec.limits.space. Unknown: no member has measured them
+	// yet, so the limit is not in force. It does not affect Ready. Absent without that limit.
+	ConditionSpaceLow = "SpaceLow"
+)
+
 // MaxUsers is the most EtcdUsers that one cluster can have. etcd returns all users in one response, whose size is limited.
 const MaxUsers = 500
 
@@ -207,20 +281,24 @@ const (
 	SecretKeyPassword = "password"
 )
 
-// Username returns the name of the user and of its role in etcd: quorate-NAME-UID, with NAME shortened to fit a
+// Username returns the name of the user in etcd. The default is quorate-NAME-UID, with NAME shortened to fit a
 // common name of 64 characters. Because of the UID, the certificate of a deleted EtcdUser never names a user again.
 func (u *EtcdUser) Username() string {
+	if u.Spec.Username != "" {
+		return u.Spec.Username
+	}
+
 	const maxName = 19
 	return "quorate-" + u.Name[:min(len(u.Name), maxName)] + "-" + string(u.UID)
 }
 
 var managedUsername = regexp.MustCompile(`^quorate-([-.a-z0-9]{1,19})-[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 
-// IsManagedUsername reports whether the name of a user or role in etcd has the form of EtcdUser.Username.
+// IsManagedUsername reports whether the name of a user or role in etcd has the default form of EtcdUser.Username.
 func IsManagedUsername(name string) bool { return managedUsername.MatchString(name) }
 
-// EtcdUserName returns the name of the EtcdUser whose Username is given, as far as that includes it: the first 19 characters. It returns "" for
-// other users of etcd.
+// EtcdUserName returns the name of the EtcdUser whose default Username is given, as far as that includes it: the first 19 characters. It
+// returns "" for other users of etcd.
 func EtcdUserName(username string) string {
 	if match := managedUsername.FindStringSubmatch(username); match != nil {
 		return match[1]

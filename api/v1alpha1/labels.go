@@ -123,6 +123,9 @@ const (
 	// AnnotationAllowDeletion is set to "true" on a PVC by a user, because an admission policy protects each PVC with
 	// data. The operator sets "if-unchanged", which allows only a delete request with a resourceVersion precondition.
 	AnnotationAllowDeletion = GroupName + "/allow-deletion"
+	// AnnotationPasswordFor is set by a user on the Secret of spec.passwordFrom. It names the EtcdUsers that may use the Secret,
+	// separated by commas. Otherwise whoever may create an EtcdUser could test guesses of any Secret in the namespace.
+	AnnotationPasswordFor = GroupName + "/password-for"
 	// AnnotationWithdrawn on a member pod is the time at which it was removed from the client Service, in RFC 3339
 	// format with fractional seconds.
 	AnnotationWithdrawn = GroupName + "/withdrawn"

@@ -27,6 +27,7 @@ data:
       {health = "Degraded",    type = "OldNamesBroken",    status = "True"},
       {health = "Suspended",   type = "Ready",             reason = "Hibernated"},
       {health = "Suspended",   type = "Ready",             reason = "Paused"},
+      {health = "Suspended",   type = "Ready",             reason = "UserSuspended"},
       {health = "Progressing", type = "Ready",             status = "False"},
       {health = "Progressing", type = "CertificatesValid", status = "False"},
       {health = "Healthy",     type = "Ready",             status = "True"},

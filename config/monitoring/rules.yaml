@@ -188,6 +188,17 @@ spec:
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quorateoldnamesbroken
         summary: The etcd that cluster {{ $labels.namespace }}/{{ $labels.name }} has replaced runs again, or its Services lead elsewhere.
         description: Clients may get old data. Run `kubectl quorate import -n {{ $labels.namespace }} {{ $labels.statefulset }} --into {{ $labels.name }}`.
+    - alert: QuorateRequestsSlow
+      expr: >-
+        histogram_quantile(0.9, sum by (namespace, name, le) (rate(quorate_member_request_duration_seconds_bucket{member!=""}[5m]))) > 0.128
+        and sum by (namespace, name) (rate(quorate_member_request_duration_seconds_bucket{member!="", le="+Inf"}[5m])) > 1
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoraterequestsslow
+        summary: Requests to {{ $labels.namespace }}/{{ $labels.name }} are slow.
+        description: One request in ten takes {{ $value | humanizeDuration }}. `kubectl quorate top -n {{ $labels.namespace }} {{ $labels.name }}` shows who causes the load.
     - alert: QuorateDiskSlow
       expr: histogram_quantile(0.99, sum by (namespace, name, member, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket{member!=""}[5m]))) > 0.5
       for: 10m

@@ -11,6 +11,8 @@ spec:
     access: ReadWrite
   - prefix: /config/
     access: Read
-  limits: # optional; for each member
+  limits: # optional; the rates apply on each member
     requestsPerSecond: 500
     writtenBytesPerSecond: 1Mi
+    readBytesPerSecond: 10Mi
+    space: 100Mi

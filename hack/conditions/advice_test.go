@@ -52,7 +52,7 @@ func checkCoverage(a advice.Advice, followedBy, listedIn string) error {
 
 // readingPattern matches a command that changes nothing in a cluster. What `kubectl edit` changes, only the user knows.
 var readingPattern = regexp.MustCompile(`^kubectl (?:-n \S+ )?(?:get|describe|logs|events|wait|edit) |` +
-	`^kubectl quorate (?:-n \S+ )?(?:status|usage|backups|etcdctl \S+ -- (?:get|snapshot save)) `)
+	`^kubectl quorate (?:-n \S+ )?(?:status|top|usage|backups|etcdctl \S+ -- (?:get|snapshot save)) `)
 
 func changesSomething(a advice.Advice) bool {
 	return a.Command != "" && slices.ContainsFunc(strings.Split(a.Command, " && "), func(part string) bool { return !readingPattern.MatchString(part) })

@@ -31,9 +31,10 @@ var sections = []section{
 		heading: "EtcdRestore", table: "restore",
 		text: "An EtcdRestore has the condition `Complete`. While the restore runs, the condition also uses the reasons of the EtcdCluster.",
 	},
+	{heading: "EtcdUser", conditionsFile: "etcduser.go"},
 	{
-		heading: "EtcdUser", table: "user", label: "For an EtcdUser",
-		text: "An EtcdUser has the conditions `Ready` and `Stalled`. They also use `ClusterNotFound`, `Paused`, `Hibernated` and `NameTaken`. " +
+		table: "user", label: "For an EtcdUser",
+		text: "An EtcdUser also has the conditions `Ready` and `Stalled`. They also use `ClusterNotFound`, `Paused`, `Hibernated` and `NameTaken`. " +
 			"`AuthReady` and `Ready` of an EtcdCluster use these reasons too.",
 	},
 	{

@@ -43,7 +43,7 @@ const membersSection = `
 Each member serves its metrics over HTTP on port 2381, at ` + "`/metrics`" + `, without authentication.
 They include the standard metrics of a Go process, such as ` + "`process_resident_memory_bytes`" + `.
 
-The label ` + "`user`" + ` is the [user's name in etcd](users.md#see-the-load-of-each-user), or the certificate's common name while authentication is off.
+The label ` + "`user`" + ` is the [user's name in etcd](users.md#create-a-user), or the certificate's common name while authentication is off.
 It is ` + "`(anonymous)`" + ` for a client without a user, and ` + "`(other)`" + ` once a member has seen 600 names.
 
 `

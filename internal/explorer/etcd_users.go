@@ -46,6 +46,8 @@ type AuthUser struct {
 type UserLimits struct {
 	RequestsPerSecond     int64 `json:"requestsPerSecond,omitempty"`
 	WrittenBytesPerSecond int64 `json:"writtenBytesPerSecond,omitempty"`
+	ReadBytesPerSecond    int64 `json:"readBytesPerSecond,omitempty"`
+	SpaceBytes            int64 `json:"spaceBytes,omitempty"`
 }
 
 // KeyPermission is a keyspace.Permission. If IsPrefix is true, Key is a prefix, and End is empty.

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/quorate/quorate/internal/lib/history"
+	"github.com/quorate/quorate/internal/lib/load"
 	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/test/tier"
 )
@@ -75,6 +76,7 @@ var jsonPaths = map[string]string{
 	"/grpc.health.v1.Health/List":             "",
 	"/grpc.health.v1.Health/Watch":            "",
 	history.Method:                            "",
+	load.Method:                               "",
 	history.WritersMethod:                     "",
 }
 

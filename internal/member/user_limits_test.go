@@ -28,6 +28,16 @@ func (p *pod) readMetric(series string) float64 {
 	return value
 }
 
+// limitUsers grants limits of one kind of role, as the operator does.
+func (m *sharedMember) limitUsers(limits etcd.UserLimits, users ...string) (remove func()) {
+	role := limits.RoleNames()[0]
+	m.succeed(m.root.RoleAdd(m.ctx, role))
+	for _, user := range users {
+		m.succeed(m.root.UserGrantRole(m.ctx, user, role))
+	}
+	return func() { m.succeed(m.root.RoleDelete(m.ctx, role)) }
+}
+
 // TestUserLimits verifies the rate limits and the metrics of a user.
 func TestUserLimits(t *testing.T) {
 	t.Parallel()
@@ -35,10 +45,7 @@ func TestUserLimits(t *testing.T) {
 	c, put := m.addUser("limited"), clientv3.OpPut("/limited/k", "v")
 	lease := clientv3.LeaseID(m.grantLease(c))
 	limit := func(limits etcd.UserLimits) (remove func()) {
-		m.succeed(m.root.RoleAdd(m.ctx, limits.RoleName()))
-		m.succeed(m.root.UserGrantRole(m.ctx, "limited", limits.RoleName()))
-		m.succeed(m.root.UserGrantRole(m.ctx, "root", limits.RoleName()))
-		return func() { m.succeed(m.root.RoleDelete(m.ctx, limits.RoleName())) }
+		return m.limitUsers(limits, "limited", "root")
 	}
 
 	remove := limit(etcd.UserLimits{RequestsPerSecond: 2})

@@ -22,6 +22,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/commands/inspect"
 	"github.com/quorate/quorate/internal/plugin/commands/keys"
 	"github.com/quorate/quorate/internal/plugin/commands/lifecycle"
+	"github.com/quorate/quorate/internal/plugin/commands/top"
 	"github.com/quorate/quorate/internal/plugin/commands/ui"
 	"github.com/quorate/quorate/internal/plugin/commands/undo"
 	"github.com/quorate/quorate/internal/plugin/commands/wal"
@@ -105,6 +106,7 @@ func addSubcommands(root *cobra.Command, sess *session.Session) {
 	}
 	addCommands("inspect",
 		inspect.NewStatusCommand(sess),
+		top.NewCommand(sess),
 		ui.NewCommand(sess),
 		ui.NewUsageCommand(sess),
 		undo.NewHistoryCommand(sess),

@@ -30,13 +30,14 @@ const (
 	attackCommand  = "attack"
 	attackDuration = 8 * time.Second
 
-	honestUser, floodUser, readerUser, neighbourPassword = "honest", "flood", "reader", "bench"
+	honestUser, floodUser, readerUser, listerUser, neighbourPassword = "honest", "flood", "reader", "lister", "bench"
 )
 
 var (
 	floodLimits = etcd.UserLimits{RequestsPerSecond: 100, WrittenBytesPerSecond: 1 << 20}
 	// readerLimits are those of docs/users.md.
 	readerLimits = etcd.UserLimits{RequestsPerSecond: 500, WrittenBytesPerSecond: 1 << 20}
+	listerLimits = etcd.UserLimits{ReadBytesPerSecond: 1 << 20}
 )
 
 // attack is a request that one user repeats from several goroutines, without a pause and even after refusals.
@@ -57,6 +58,10 @@ var attacks = []attack{
 	{"transactions", readerUser, 100, fillKeys("/reader/keys/", 5000, 1), func(ctx context.Context, c *clientv3.Client, _ int) error {
 		all := clientv3.Compare(clientv3.Version("/reader/keys/"), ">", 0).WithPrefix()
 		_, err := c.Txn(ctx).If(all, all, all, all).Then(clientv3.OpTxn(nil, nil, nil)).Commit()
+		return err
+	}},
+	{"lists", listerUser, 3, fillKeys("/lister/", 10_000, 1), func(ctx context.Context, c *clientv3.Client, _ int) error {
+		_, err := c.Get(ctx, "/lister/", clientv3.WithPrefix())
 		return err
 	}},
 	{"quiet-watch", readerUser, 1, fillKeys("/registry/history/", 1000, 200), watchFromStart("/reader/none/")},
@@ -106,7 +111,8 @@ func (b *bench) measureNeighbour(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	err = measureAttacks(ctx, "http://"+member.Config().AdvertiseClientUrls[0].Host, "neighbour", b.options.rounds, atMost(3), atMost(500))
+	err = measureAttacks(ctx, "http://"+member.Config().AdvertiseClientUrls[0].Host, "neighbour", b.options.rounds,
+		neighbourGoals{p99: atMost(3), listsMedian: atMost(1.5), longest: atMost(500)})
 	member.Stop()
 	if err != nil {
 		return err
@@ -116,12 +122,15 @@ func (b *bench) measureNeighbour(ctx context.Context) error {
 		return err
 	}
 	defer stop()
-	return measureAttacks(ctx, endpoint, "neighbour.plain", 1, goal{}, goal{})
+	return measureAttacks(ctx, endpoint, "neighbour.plain", 1, neighbourGoals{})
 }
+
+// neighbourGoals are for the ratios of the honest user's latencies, and for its longest write in milliseconds.
+type neighbourGoals struct{ p99, listsMedian, longest goal }
 
 // measureAttacks prints, for each attack, the honest user's p99 divided by that just before it, as the median of the
 // rounds. It also prints the longest write of all.
-func measureAttacks(ctx context.Context, endpoint, prefix string, rounds int, ratioGoal, longestGoal goal) error {
+func measureAttacks(ctx context.Context, endpoint, prefix string, rounds int, goals neighbourGoals) error {
 	if err := createNeighbours(ctx, endpoint); err != nil {
 		return fmt.Errorf("create the users: %w", err)
 	}
@@ -138,7 +147,7 @@ func measureAttacks(ctx context.Context, endpoint, prefix string, rounds int, ra
 				return fmt.Errorf("prepare %s: %w", a.name, err)
 			}
 		}
-		var ratios []float64
+		var ratios, medianRatios []float64
 		for range rounds {
 			baseline, err := measurePutsDuring(ctx, honest, attackDuration, func(ctx context.Context) error { <-ctx.Done(); return nil })
 			if err != nil {
@@ -153,10 +162,14 @@ func measureAttacks(ctx context.Context, endpoint, prefix string, rounds int, ra
 			}
 			printNote("writes: %s; during %s: %s; %s", baseline, a.name, attacked, summary)
 			ratios, longest = append(ratios, attacked.millis(0.99)/baseline.millis(0.99)), max(longest, slices.Max(attacked))
+			medianRatios = append(medianRatios, attacked.millis(0.5)/baseline.millis(0.5))
 		}
-		printResult(prefix+"."+a.name+".p99.ratio", median(ratios), "", ratioGoal)
+		if a.user == listerUser {
+			printResult(prefix+"."+a.name+".median.ratio", median(medianRatios), "", goals.listsMedian)
+		}
+		printResult(prefix+"."+a.name+".p99.ratio", median(ratios), "", goals.p99)
 	}
-	printResult(prefix+".longest.ms", float64(longest.Milliseconds()), "ms", longestGoal)
+	printResult(prefix+".longest.ms", float64(longest.Milliseconds()), "ms", goals.longest)
 	return nil
 }
 
@@ -175,7 +188,8 @@ func createNeighbours(ctx context.Context, endpoint string) error {
 	defer func() { _ = admin.Close() }()
 	collect := func(_ any, requestErr error) { err = errors.Join(err, requestErr) }
 	for user, roles := range map[string][]string{
-		etcd.Root: {etcd.Root}, honestUser: {honestUser}, floodUser: {floodUser, floodLimits.RoleName()}, readerUser: {readerUser, readerLimits.RoleName()},
+		etcd.Root: {etcd.Root}, honestUser: {honestUser}, floodUser: append(floodLimits.RoleNames(), floodUser),
+		readerUser: append(readerLimits.RoleNames(), readerUser), listerUser: append(listerLimits.RoleNames(), listerUser),
 	} {
 		collect(admin.UserAdd(ctx, user, neighbourPassword))
 		for _, role := range roles {
@@ -183,7 +197,7 @@ func createNeighbours(ctx context.Context, endpoint string) error {
 			collect(admin.UserGrantRole(ctx, user, role))
 		}
 	}
-	for role, prefix := range map[string]string{honestUser: "/registry/", floodUser: "/flood/"} {
+	for role, prefix := range map[string]string{honestUser: "/registry/", floodUser: "/flood/", listerUser: "/lister/"} {
 		collect(admin.RoleGrantPermission(ctx, role, prefix, clientv3.GetPrefixRangeEnd(prefix), clientv3.PermissionType(clientv3.PermReadWrite)))
 	}
 	collect(admin.RoleGrantPermission(ctx, readerUser, "/reader/", "/reader0", clientv3.PermissionType(clientv3.PermRead)))

@@ -1,8 +1,11 @@
 package main
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"os/exec"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -37,10 +40,29 @@ func (b *bench) measureUsers(ctx context.Context) error {
 	if err := s.measureUsersReady(ctx); err != nil {
 		return err
 	}
+	if err := s.measureTop(ctx); err != nil {
+		return err
+	}
 	if err := sleep(ctx, 10*time.Second); err != nil { // Wait for the last status update and Events.
 		return err
 	}
 	return b.printIdleWrites(ctx, fmt.Sprintf("users.idle.writes.%d", userCount), min(b.options.idleDuration, usersIdleDuration))
+}
+
+// measureTop times `kubectl quorate top`, from the start of its process until it has printed the load of all members.
+func (s *benchCluster) measureTop(ctx context.Context) error {
+	var seconds []float64
+	for range 5 {
+		start := time.Now()
+		out, err := exec.CommandContext(ctx, s.b.options.plugin, "top", s.name(), "--kubeconfig", s.b.options.kubeconfig, "-n", namespace).CombinedOutput()
+		if err != nil || bytes.Contains(out, []byte("INCOMPLETE")) {
+			return errors.Join(err, fmt.Errorf("top printed: %s", out))
+		}
+		seconds = append(seconds, time.Since(start).Seconds())
+	}
+
+	printResult("top.seconds", median(seconds), "s", atMost(3))
+	return nil
 }
 
 func (s *benchCluster) measureEnableAuth(ctx context.Context) error {

@@ -16,7 +16,7 @@ import (
 // healthyReasons are those with which a cure may end. A Job that succeeds has no reason. For a member, the state of its agent counts too.
 var healthyReasons = []string{
 	"", "Steady", "Running", "BackupRecent", "CertificatesValid", "MutualTLS", "AgentsCurrent", "Complete", "UserReady", "AuthEnabled",
-	"Writable", "Readable", "Scheduled", "Archiving", "DrillEqual", "StoreChecked", "RetentionApplied",
+	"Writable", "Readable", "Scheduled", "Archiving", "DrillEqual", "StoreChecked", "RetentionApplied", "WithinSpaceLimit",
 }
 
 // Cure is one attempt to follow an advice.

@@ -48,6 +48,9 @@ func TestUpgradeFromEarlierBuild(t *testing.T) {
 	assertCRDRelease(t, quorateVersion)
 	c.waitForAgents(earlierVersion)
 	f.assertDroppedPatchWorks()
+	if findEarlierCommit(t) == pinnedEarlierCommit { // Its agents do not report their load.
+		assertContains(t, c.runPluginWithExitCode(1, "top", "demo"), "These members need an update")
+	}
 
 	l.startPhase("restart")
 	f.restartOutdated(quorateVersion)

@@ -54,6 +54,9 @@ var healthySeries = []series{
 	{name: bucketName("etcd_network_peer_round_trip_time_seconds", "0.0512"), step: 100},
 	{name: bucketName("etcd_network_peer_round_trip_time_seconds", "0.4096"), step: 100},
 	{name: bucketName("etcd_network_peer_round_trip_time_seconds", "+Inf"), step: 100},
+	{name: bucketName("quorate_member_request_duration_seconds", "0.128"), step: 570}, // A few large lists are no fault.
+	{name: bucketName("quorate_member_request_duration_seconds", "1.024"), step: 600},
+	{name: bucketName("quorate_member_request_duration_seconds", "+Inf"), step: 600},
 	{name: "etcd_server_leader_changes_seen_total" + memberLabels, start: 1},
 }
 
@@ -83,6 +86,7 @@ var alertCauses = map[string][]series{
 	}},
 	"QuorateOldNamesBroken": {{name: `quorate_cluster_old_names_broken{namespace="apps", name="demo", statefulset="old"}`, start: 1}},
 	"QuorateCARotation":     {{name: "quorate_cluster_ca_rotation_deadline_timestamp_seconds" + clusterLabels, start: day, isTimestamp: true}},
+	"QuorateRequestsSlow":   {{name: bucketName("quorate_member_request_duration_seconds", "0.128"), step: 300}},
 	"QuorateDiskSlow":       {{name: bucketName("etcd_disk_wal_fsync_duration_seconds", "0.128"), step: 50}},
 	"QuorateNetworkSlow":    {{name: bucketName("etcd_network_peer_round_trip_time_seconds", "0.0512"), step: 50}},
 	"QuorateLeaderChanges":  {{name: "etcd_server_leader_changes_seen_total" + memberLabels, step: 1}},

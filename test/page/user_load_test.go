@@ -29,7 +29,7 @@ func TestUserLoad(t *testing.T) {
 		}
 	}
 	must(admin.UserAdd(ctx, orders, realetcd.Password))
-	for _, role := range []string{orders, etcd.UserLimits{RequestsPerSecond: 100, WrittenBytesPerSecond: 4 << 10}.RoleName()} {
+	for _, role := range append(etcd.UserLimits{RequestsPerSecond: 100, WrittenBytesPerSecond: 4 << 10, SpaceBytes: 1 << 20}.RoleNames(), orders) {
 		must(admin.RoleAdd(ctx, role))
 		must(admin.UserGrantRole(ctx, orders, role))
 	}
@@ -56,11 +56,11 @@ func TestUserLoad(t *testing.T) {
 	must(nil, os.WriteFile(password, []byte(realetcd.Password), 0o600))
 	b := browsePlugin(t, "--endpoints", a.plaintextEndpoints()[0], "--etcd-user", "root", "--etcd-password-file", password)
 	b.Click("Users")
-	b.WaitForText("100 requests and 4.0 KiB of writes per second on each member", "The load is incomplete")
+	b.WaitForText("100 requests and 4.0 KiB of writes per second on each member; 1.0 MiB of space", "The load is incomplete")
 	const firstRowJS = `document.querySelector('.users tbody tr').innerText`
-	b.WaitUntil("the first user has no load", `/^idle.*\s0\/s\s+0 B\/s\s+0\s+0$/s.test(`+firstRowJS+`)`)
+	b.WaitUntil("the first user has no load", `/^idle.*\s0 ms\/s\s+0\/s\s+0 B\/s\s+0 B\/s\s+0\s+0$/s.test(`+firstRowJS+`)`)
 	b.Click("Written")
-	b.WaitUntil("the busiest user is first", `/^orders.*[1-9][\d.]*\/s\s+[\d.]+ KiB\/s\s+2\s+[1-9][\d,]*$/s.test(`+firstRowJS+`)`)
+	b.WaitUntil("the busiest user is first", `/^orders.* ms\/s\s+[1-9][\d.]*\/s\s+0 B\/s\s+[\d.]+ KiB\/s\s+2\s+[1-9][\d,]*$/s.test(`+firstRowJS+`)`)
 	b.WaitUntil("the limits are not shown as a role", `!`+firstRowJS+`.includes('Roles')`)
 	b.checkScreen("users-load")
 }

@@ -16,6 +16,11 @@ const survivorID etcd.MemberID = 0xd0
 
 // ServeHTTP serves the agent's protocol: it applies a command, and responds with the report or with a refusal.
 func (m *Member) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if r.URL.Path == memberapi.PathUserSpace {
+		m.serveUserSpace(w, r)
+		return
+	}
+
 	if r.URL.Path == memberapi.PathReport {
 		m.Requests.Add(1)
 		select {
@@ -29,6 +34,14 @@ func (m *Member) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	_, _ = w.Write(m.encodeReport())
+}
+
+func (m *Member) serveUserSpace(w http.ResponseWriter, r *http.Request) {
+	if space := m.UserSpace.Load(); space != nil {
+		_ = json.NewEncoder(w).Encode(space)
+	} else {
+		http.NotFound(w, r)
+	}
 }
 
 func (m *Member) encodeReport() []byte {

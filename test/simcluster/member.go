@@ -25,6 +25,8 @@ type Member struct {
 	Delay atomic.Int64
 	// Requests counts the requests for the report, and Connections the open connections to all ports.
 	Requests, Connections atomic.Int32
+	// UserSpace is the answer to memberapi.PathUserSpace. While it is nil, the agent does not know that path.
+	UserSpace atomic.Pointer[memberapi.UserSpace]
 	Hooks
 
 	mu        sync.Mutex

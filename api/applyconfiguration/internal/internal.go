@@ -1313,6 +1313,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: limits
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.UserLimits
+    - name: passwordFrom
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.PasswordSource
     - name: permissions
       type:
         list:
@@ -1324,12 +1327,21 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: secretMetadata
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Metadata
+    - name: suspend
+      type:
+        scalar: boolean
+    - name: username
+      type:
+        scalar: string
     - name: validity
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Duration
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdUserStatus
   map:
     fields:
+    - name: clusterID
+      type:
+        scalar: string
     - name: conditions
       type:
         list:
@@ -1701,6 +1713,16 @@ var schemaYAML = typed.YAMLObject(`types:
         map:
           elementType:
             scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.PasswordSource
+  map:
+    fields:
+    - name: key
+      type:
+        scalar: string
+      default: password
+    - name: secretName
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.PendingApproval
   map:
     fields:
@@ -2283,9 +2305,15 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.UserLimits
   map:
     fields:
+    - name: readBytesPerSecond
+      type:
+        namedType: io.k8s.apimachinery.pkg.api.resource.Quantity
     - name: requestsPerSecond
       type:
         scalar: numeric
+    - name: space
+      type:
+        namedType: io.k8s.apimachinery.pkg.api.resource.Quantity
     - name: writtenBytesPerSecond
       type:
         namedType: io.k8s.apimachinery.pkg.api.resource.Quantity

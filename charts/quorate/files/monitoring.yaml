@@ -336,6 +336,19 @@ spec:
       for: 1m
       labels:
         severity: critical
+    - alert: QuorateRequestsSlow
+      annotations:
+        description: One request in ten takes {{ $value | humanizeDuration }}. `kubectl
+          quorate top -n {{ $labels.namespace }} {{ $labels.name }}` shows who causes
+          the load.
+        runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoraterequestsslow
+        summary: Requests to {{ $labels.namespace }}/{{ $labels.name }} are slow.
+      expr: histogram_quantile(0.9, sum by (namespace, name, le) (rate(quorate_member_request_duration_seconds_bucket{member!=""}[5m])))
+        > 0.128 and sum by (namespace, name) (rate(quorate_member_request_duration_seconds_bucket{member!="",
+        le="+Inf"}[5m])) > 1
+      for: 5m
+      labels:
+        severity: warning
     - alert: QuorateDiskSlow
       annotations:
         description: One write in a hundred takes {{ $value | humanizeDuration }}
@@ -469,42 +482,50 @@ data:
           "fieldConfig": {"defaults": {"unit": "bytes", "min": 0}, "overrides": []}},
 
         {"id": 29, "type": "row", "title": "Which users cause the load?", "gridPos": {"x": 0, "y": 48, "w": 24, "h": 1}},
-        {"id": 30, "type": "timeseries", "title": "Requests by user", "description": "The ten highest, summed over the members.", "gridPos": {"x": 0, "y": 49, "w": 12, "h": 7},
+        {"id": 35, "type": "timeseries", "title": "Time spent by user", "description": "The ten highest, summed over the members. Seconds of work per second, without waits for the disk or for other requests.", "gridPos": {"x": 0, "y": 49, "w": 12, "h": 7},
+          "datasource": {"type": "prometheus", "uid": "${datasource}"},
+          "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{name}} {{user}}", "expr": "topk(10, sum by (namespace, name, user) (rate(quorate_member_user_request_seconds_total{namespace=~\"$namespace\", name=~\"$name\", member!=\"\"}[$__rate_interval])))"}],
+          "fieldConfig": {"defaults": {"unit": "s", "min": 0}, "overrides": []}},
+        {"id": 36, "type": "timeseries", "title": "Read bytes by user", "description": "The ten highest, summed over the members.", "gridPos": {"x": 12, "y": 49, "w": 12, "h": 7},
+          "datasource": {"type": "prometheus", "uid": "${datasource}"},
+          "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{name}} {{user}}", "expr": "topk(10, sum by (namespace, name, user) (rate(quorate_member_user_read_bytes_total{namespace=~\"$namespace\", name=~\"$name\", member!=\"\"}[$__rate_interval])))"}],
+          "fieldConfig": {"defaults": {"unit": "binBps", "min": 0}, "overrides": []}},
+        {"id": 30, "type": "timeseries", "title": "Requests by user", "description": "The ten highest, summed over the members.", "gridPos": {"x": 0, "y": 56, "w": 12, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{name}} {{user}}", "expr": "topk(10, sum by (namespace, name, user) (rate(quorate_member_user_requests_total{namespace=~\"$namespace\", name=~\"$name\", member!=\"\"}[$__rate_interval])))"}],
           "fieldConfig": {"defaults": {"unit": "reqps", "min": 0}, "overrides": []}},
-        {"id": 31, "type": "timeseries", "title": "Written bytes by user", "description": "The ten highest, summed over the members.", "gridPos": {"x": 12, "y": 49, "w": 12, "h": 7},
+        {"id": 31, "type": "timeseries", "title": "Written bytes by user", "description": "The ten highest, summed over the members.", "gridPos": {"x": 12, "y": 56, "w": 12, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{name}} {{user}}", "expr": "topk(10, sum by (namespace, name, user) (rate(quorate_member_user_written_bytes_total{namespace=~\"$namespace\", name=~\"$name\", member!=\"\"}[$__rate_interval])))"}],
           "fieldConfig": {"defaults": {"unit": "binBps", "min": 0}, "overrides": []}},
-        {"id": 32, "type": "timeseries", "title": "Watches by user", "description": "The ten highest, summed over the members.", "gridPos": {"x": 0, "y": 56, "w": 12, "h": 7},
+        {"id": 32, "type": "timeseries", "title": "Watches by user", "description": "The ten highest, summed over the members.", "gridPos": {"x": 0, "y": 63, "w": 12, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{name}} {{user}}", "expr": "topk(10, sum by (namespace, name, user) (quorate_member_user_watches{namespace=~\"$namespace\", name=~\"$name\", member!=\"\"}))"}],
           "fieldConfig": {"defaults": {"unit": "short", "min": 0}, "overrides": []}},
-        {"id": 33, "type": "timeseries", "title": "Refusals by user and check", "description": "The ten highest, summed over the members. A cluster without refusals shows zero.", "gridPos": {"x": 12, "y": 56, "w": 12, "h": 7},
+        {"id": 33, "type": "timeseries", "title": "Refusals by user and check", "description": "The ten highest, summed over the members. A cluster without refusals shows zero.", "gridPos": {"x": 12, "y": 63, "w": 12, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{name}} {{user}} {{check}}", "expr": "topk(10, sum by (namespace, name, user, check) (rate(quorate_member_user_refusals_total{namespace=~\"$namespace\", name=~\"$name\", member!=\"\"}[$__rate_interval])) or on (namespace, name) 0 * sum by (namespace, name) (etcd_server_has_leader{namespace=~\"$namespace\", name=~\"$name\", member!=\"\"}))"}],
           "fieldConfig": {"defaults": {"unit": "reqps", "min": 0}, "overrides": []}},
 
-        {"id": 15, "type": "row", "title": "When was the last verified backup?", "gridPos": {"x": 0, "y": 63, "w": 24, "h": 1}},
-        {"id": 16, "type": "timeseries", "title": "Age of the last verified backup", "description": "Without an archive, later writes would be lost with all volumes.", "gridPos": {"x": 0, "y": 64, "w": 8, "h": 7},
+        {"id": 15, "type": "row", "title": "When was the last verified backup?", "gridPos": {"x": 0, "y": 70, "w": 24, "h": 1}},
+        {"id": 16, "type": "timeseries", "title": "Age of the last verified backup", "description": "Without an archive, later writes would be lost with all volumes.", "gridPos": {"x": 0, "y": 71, "w": 8, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{name}}", "expr": "time() - quorate_cluster_last_verified_backup_timestamp_seconds{namespace=~\"$namespace\", name=~\"$name\"}"}],
           "fieldConfig": {"defaults": {"unit": "s"}, "overrides": []}},
-        {"id": 34, "type": "timeseries", "title": "Lag of the archive", "description": "By schedule. Later writes would be lost with all volumes. Up to a minute is normal for a cluster without writes.", "gridPos": {"x": 8, "y": 64, "w": 8, "h": 7},
+        {"id": 34, "type": "timeseries", "title": "Lag of the archive", "description": "By schedule. Later writes would be lost with all volumes. Up to a minute is normal for a cluster without writes.", "gridPos": {"x": 8, "y": 71, "w": 8, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{name}}", "expr": "quorate_schedule_archive_lag_seconds{namespace=~\"$namespace\"}"}],
           "fieldConfig": {"defaults": {"unit": "s", "min": 0}, "overrides": []}},
-        {"id": 17, "type": "timeseries", "title": "How long the last drill took to restore a backup", "description": "By schedule.", "gridPos": {"x": 16, "y": 64, "w": 8, "h": 7},
+        {"id": 17, "type": "timeseries", "title": "How long the last drill took to restore a backup", "description": "By schedule.", "gridPos": {"x": 16, "y": 71, "w": 8, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{name}}", "expr": "quorate_schedule_last_drill_seconds{namespace=~\"$namespace\"}"}],
           "fieldConfig": {"defaults": {"unit": "s"}, "overrides": []}},
 
-        {"id": 18, "type": "row", "title": "What does the operator do?", "gridPos": {"x": 0, "y": 71, "w": 24, "h": 1}},
-        {"id": 19, "type": "timeseries", "title": "Steps", "gridPos": {"x": 0, "y": 72, "w": 12, "h": 7},
+        {"id": 18, "type": "row", "title": "What does the operator do?", "gridPos": {"x": 0, "y": 78, "w": 24, "h": 1}},
+        {"id": 19, "type": "timeseries", "title": "Steps", "gridPos": {"x": 0, "y": 79, "w": 12, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{name}} {{action}}", "expr": "increase(quorate_cluster_actions_total{namespace=~\"$namespace\", name=~\"$name\"}[$__rate_interval])"}]},
-        {"id": 20, "type": "timeseries", "title": "Errors", "description": "Each is tried again. The operator's log has their words.", "gridPos": {"x": 12, "y": 72, "w": 12, "h": 7},
+        {"id": 20, "type": "timeseries", "title": "Errors", "description": "Each is tried again. The operator's log has their words.", "gridPos": {"x": 12, "y": 79, "w": 12, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{controller}}", "expr": "sum by (controller) (increase(controller_runtime_reconcile_errors_total{job=\"quorate-operator-metrics\"}[$__rate_interval]))"}]}
       ]

@@ -96,9 +96,31 @@ spec:
                   rule: self == oldSelf
               limits:
                 description: |-
-                  Limits on the load that the user puts on each member. A request over a limit waits for up to
-                  one second, or fails with ResourceExhausted. Changes apply without a restart. Default: no limits.
+                  Limits on the user's load and space. A request over a rate waits for up to one second. A request
+                  that is refused fails with ResourceExhausted. Changes apply without a restart. Default: no limits.
                 properties:
+                  readBytesPerSecond:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: |-
+                      Bytes of keys and values per second that each member sends to the user, such as 10Mi; between
+                      1Ki and 1Gi. A single larger response is sent, and counts against the following seconds. The
+                      events of a watch wait instead of failing. Default: no limit.
+                    maxLength: 20
+                    maximum: 9007199254740991
+                    minimum: 0
+                    pattern: ^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: spec.limits.readBytesPerSecond must be a whole number
+                        of bytes, with or without a suffix, such as 1Mi
+                      rule: string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')
+                    - message: spec.limits.readBytesPerSecond must be between 1Ki
+                        and 1Gi; omit it for no limit
+                      rule: string(self).matches('[eE]') || !isQuantity(string(self))
+                        || [quantity(string(self))].all(q, q.compareTo(quantity('1Ki'))
+                        >= 0 && q.compareTo(quantity('1Gi')) <= 0)
                   requestsPerSecond:
                     description: |-
                       Requests per second on each member; between 1 and 1000000. Lease renewals are never limited.
@@ -110,6 +132,28 @@ spec:
                     x-kubernetes-validations:
                     - message: must be an integer
                       rule: type(self) == int
+                  space:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: |-
+                      Size of the live keys and values below the prefixes that the user may write, such as 100Mi;
+                      between 1Ki and 128Gi. It applies to the whole cluster, and history does not count. Above it,
+                      the user's writes fail if they would add to that size. Default: no limit.
+                    maxLength: 20
+                    maximum: 9007199254740991
+                    minimum: 0
+                    pattern: ^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: spec.limits.space must be a whole number of bytes,
+                        with or without a suffix, such as 1Mi
+                      rule: string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')
+                    - message: spec.limits.space must be between 1Ki and 128Gi; omit
+                        it for no limit
+                      rule: string(self).matches('[eE]') || !isQuantity(string(self))
+                        || [quantity(string(self))].all(q, q.compareTo(quantity('1Ki'))
+                        >= 0 && q.compareTo(quantity('128Gi')) <= 0)
                   writtenBytesPerSecond:
                     anyOf:
                     - type: integer
@@ -131,6 +175,29 @@ spec:
                       rule: string(self).matches('[eE]') || !isQuantity(string(self))
                         || [quantity(string(self))].all(q, q.compareTo(quantity('1Ki'))
                         >= 0 && q.compareTo(quantity('1Gi')) <= 0)
+                type: object
+              passwordFrom:
+                description: |-
+                  A Secret of your own with the password, for example from a secret manager. The password is not
+                  copied into the user's Secret. It needs `credentials: Password`. Default: a random password.
+                properties:
+                  key:
+                    default: password
+                    description: |-
+                      The key of the password in that Secret. The password has at most 72 bytes. Line breaks at its
+                      end and a byte order mark are not part of it. Default: password.
+                    maxLength: 253
+                    pattern: ^[-._a-zA-Z0-9]+$
+                    type: string
+                  secretName:
+                    description: |-
+                      Secret in the same namespace. Its annotation etcd.quorate.dev/password-for must have the name of
+                      this EtcdUser. It may be created later. No default.
+                    maxLength: 253
+                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    type: string
+                required:
+                - secretName
                 type: object
               permissions:
                 description: |-
@@ -262,6 +329,24 @@ spec:
                         !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))[0]])'
                       rule: '!self.exists(k, !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))'
                 type: object
+              suspend:
+                description: |-
+                  Whether the user is locked out. Its requests fail and its watches end. Its keys stay, except
+                  those whose leases expire. Its credentials work again once this is false. Default: false.
+                type: boolean
+              username:
+                description: |-
+                  The name with which the application logs in. It stays the same if the EtcdUser is created
+                  again. It needs `credentials: Password`, and cannot be root, CLUSTER-client or a user that
+                  Quorate did not create. At most 50 letters, digits and . _ @ -. Default: quorate-NAME-UID.
+                maxLength: 50
+                pattern: ^[A-Za-z0-9_][-A-Za-z0-9_.@]*$
+                type: string
+                x-kubernetes-validations:
+                - message: 'spec.username cannot be root or begin with quorate-, because
+                    Quorate uses these names; for all permissions, set spec.admin:
+                    true'
+                  rule: self != 'root' && !self.startsWith('quorate-')
               validity:
                 description: |-
                   How long the user's certificate is valid, such as 1825d; between 1h and 87600h, and never
@@ -285,13 +370,26 @@ spec:
             x-kubernetes-validations:
             - message: 'specify exactly one of spec.permissions and spec.admin: true'
               rule: has(self.permissions) != (has(self.admin) && self.admin)
+            - message: 'spec.username and spec.passwordFrom need spec.credentials:
+                Password'
+              rule: '!has(self.username) && !has(self.passwordFrom) || self.credentials
+                == ''Password'''
+            - fieldPath: .username
+              message: spec.username cannot be CLUSTER-client, which is the user of
+                the shared client certificate; choose another name
+              rule: '!has(self.username) || self.username != self.clusterName + ''-client'''
           status:
             default: {}
             description: Whether the user is ready, and where its credentials are.
             properties:
+              clusterID:
+                description: ID of the etcd cluster in which the password last worked.
+                  A restore changes that ID.
+                maxLength: 16
+                type: string
               conditions:
-                description: 'The user''s conditions: Ready, and Stalled while you
-                  have to act.'
+                description: 'The user''s conditions: Ready, SpaceLow with a space
+                  limit, and Stalled while you have to act.'
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -426,13 +524,13 @@ spec:
                 - message: must be an integer
                   rule: type(self) == int
               secretName:
-                description: Name of the Secret with the credentials. Set once the
-                  user has been ready.
+                description: Name of the Secret with the credentials. Set once they
+                  have worked.
                 maxLength: 253
                 type: string
               username:
-                description: Name of the user and of its role in etcd. Set once the
-                  user has been ready.
+                description: Name of the user in etcd. Set once its credentials have
+                  worked.
                 maxLength: 64
                 type: string
             type: object
@@ -445,6 +543,12 @@ spec:
             of the name of a Secret; choose a shorter name
           reason: FieldValueInvalid
           rule: size(self.metadata.name) <= 63
+        - fieldPath: .spec.passwordFrom.secretName
+          message: spec.passwordFrom.secretName cannot be CLUSTER-user-NAME, because
+            Quorate writes the certificate into that Secret; give yours another name
+          reason: FieldValueInvalid
+          rule: '!has(self.spec.passwordFrom) || self.spec.passwordFrom.secretName
+            != self.spec.clusterName + ''-user-'' + self.metadata.name'
     selectableFields:
     - jsonPath: .spec.clusterName
     served: true

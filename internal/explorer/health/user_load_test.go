@@ -12,6 +12,8 @@ const quotaSample = "etcd_server_quota_backend_bytes 1\n"
 func TestParseUserLoad(t *testing.T) {
 	got := ParseMetrics(strings.NewReader(quotaSample + `quorate_member_user_requests_total{user="a"} 7
 quorate_member_user_written_bytes_total{user="a"} 1.5e+06
+quorate_member_user_read_bytes_total{user="a"} 9
+quorate_member_user_request_seconds_total{user="a"} 5e-05
 quorate_member_user_refusals_total{check="one",user="a"} 1
 quorate_member_user_refusals_total{check="two",user="a"} 2
 quorate_member_user_watches{user="\"} \\\né"} 4
@@ -20,7 +22,8 @@ quorate_member_user_watches{user="not a number"} NaN
 quorate_member_user_refusals_total{check="one",user="a"} 1e308
 quorate_member_user_watches{user="` + strings.Repeat("n", maxNameBytes+1) + `"} 1
 `)).Users
-	if want := (map[string]UserLoad{"a": {Requests: 7, WrittenBytes: 1.5e6, Refusals: 3}, "\"} \\\né": {Watches: 4}}); !maps.Equal(got, want) {
+	want := map[string]UserLoad{"a": {Seconds: 5e-5, Requests: 7, ReadBytes: 9, WrittenBytes: 1.5e6, Refusals: 3, CountsReads: true}, "\"} \\\né": {Watches: 4}}
+	if !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

@@ -95,7 +95,7 @@ func (c *Counter) Summary() Summary {
 	slices.SortFunc(entries, c.byBytes.compare)
 	entries = slices.CompactFunc(entries, func(a, b Entry) bool { return a.Folder && a == b })
 	return Summary{
-		Prefix: escape(c.open[0].Path), Sum: c.open[0].Sum, Entries: escapePaths(entries),
+		Prefix: EscapeKey(c.open[0].Path), Sum: c.open[0].Sum, Entries: escapePaths(entries),
 		Kinds: c.kinds.list(), Namespaces: c.namespaces.list(),
 		Largest: escapePaths(c.largest.top()), MostRewritten: escapePaths(c.rewritten.top()),
 	}
@@ -104,7 +104,7 @@ func (c *Counter) Summary() Summary {
 func escapePaths(entries []Entry) []Entry {
 	escaped := append([]Entry{}, entries...)
 	for i := range escaped {
-		escaped[i].Path = escape(escaped[i].Path)
+		escaped[i].Path = EscapeKey(escaped[i].Path)
 	}
 	return escaped
 }
@@ -162,7 +162,7 @@ func (g *groups) list() (list []Group) {
 		return cmp.Or(cmp.Compare(b.Bytes, a.Bytes), strings.Compare(a.Name, b.Name))
 	})
 	for _, group := range sorted[:min(len(sorted), maxListedGroups)] {
-		list, rest = append(list, Group{escape(group.Name), escape(group.Path), group.Sum}), rest.Minus(group.Sum)
+		list, rest = append(list, Group{EscapeKey(group.Name), EscapeKey(group.Path), group.Sum}), rest.Minus(group.Sum)
 	}
 	if rest.Keys > 0 {
 		list = append(list, Group{Name: Other, Sum: rest})

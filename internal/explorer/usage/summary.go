@@ -63,8 +63,8 @@ const (
 	Other = "(other)"
 )
 
-// escape makes a key printable. The page's parseKey is its inverse.
-func escape(key string) string {
+// EscapeKey makes a key printable. The page's parseKey is its inverse.
+func EscapeKey(key string) string {
 	var text strings.Builder
 	for key != "" {
 		r, size := utf8.DecodeRuneInString(key)

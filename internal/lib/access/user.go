@@ -60,6 +60,11 @@ func ReadCredentials(ctx context.Context, reader client.Reader, c *v1alpha1.Etcd
 		return Credentials{}, fmt.Errorf("the Secret %s does not belong to the EtcdUser %s. %s", name, user, advice)
 	}
 	credentials := Credentials{Username: string(secret.Data[v1alpha1.SecretKeyUsername]), Password: string(secret.Data[v1alpha1.SecretKeyPassword])}
+	if source := secret.Annotations[AnnotationPasswordFrom]; source != "" && credentials.Password == "" {
+		if credentials.Password, err = readDeclaredPassword(ctx, reader, c.Namespace, user, source); err != nil {
+			return Credentials{}, err
+		}
+	}
 	if c.Spec.TLS.SecretRefs != nil && credentials.Username != "" && credentials.Password != "" {
 		// Quorate issues no certificate here. etcd prefers the password to the name in the client certificate.
 		credentials.TLS, err = TLS(ctx, reader, c)

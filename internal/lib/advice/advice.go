@@ -59,6 +59,12 @@ func (a Advice) If(condition bool) Advice {
 	return a
 }
 
+// After returns the advice with a check in front of its text. Its command stays the one that cures.
+func (a Advice) After(check Advice) Advice {
+	a.Text = check.String() + " " + a.Text
+	return a
+}
+
 // In fills {namespace} and {cluster}, and turns all remaining placeholders into upper case.
 func (a Advice) In(scope Scope) Advice {
 	values := map[string]string{"namespace": scope.Namespace, "cluster": scope.Cluster}

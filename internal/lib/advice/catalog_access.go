@@ -24,7 +24,16 @@ var (
 	RenameUser             = define("RenameUser", "Apply the EtcdUser under another name, which also names its Secret, and remove this one")
 	AllowSecretMetadata    = define("AllowSecretMetadata", "Such keys can make other controllers copy the Secret. Remove them from spec.secretMetadata, "+
 		"or add them to spec.auth.userSecrets.allowedMetadataKeys of the EtcdCluster", patchCluster(`spec.auth.userSecrets.allowedMetadataKeys=[{keys...}]`))
-	CorrectPassword = define("CorrectPassword", "Write another password into Secret {secret}, or remove its key password to get a random one")
+	CorrectPassword    = define("CorrectPassword", "Write another password into Secret {secret}, or remove its key password to get a random one")
+	ResumeUser         = define("ResumeUser", "To resume the user, set {fields}", patch(thisUser, `spec.suspend=false`))
+	ChooseUsername     = define("ChooseUsername", "Set spec.username to another name")
+	ReplaceForeignUser = define("ReplaceForeignUser", "To let Quorate create this user, delete the existing one. Its clients then need the new password",
+		plugin("etcdctl {cluster} -- user delete {username}"), deletes("that user, but no key"))
+	ProvidePassword = define("ProvidePassword", "Write a password of at most 72 bytes of text into the key {key} of Secret {secret}")
+	AllowPassword   = define("AllowPassword", "If the password is meant for this user, name the user in an annotation of the Secret",
+		kubectl("annotate --overwrite secret {secret} "+group+"/password-for={user}"))
+	SharePassword   = define("SharePassword", "If the Secret is also meant for this user, add a comma and {user} to that annotation")
+	RaiseSpaceLimit = define("RaiseSpaceLimit", "Delete some of the user's keys, or set {fields}", patch(thisUser, `spec.limits.space="{size}"`))
 	RemoveWildcard  = define("RemoveWildcard", "End spec.permissions[{index}].prefix before the *. For all keys, set spec.admin instead",
 		kubectl("patch etcduser."+group+` {user} --type json -p '[{"op":"replace","path":"/spec/permissions/{index}/prefix","value":"{prefix}"}]'`))
 )

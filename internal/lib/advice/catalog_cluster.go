@@ -53,8 +53,9 @@ var (
 		patchCluster(append(quotaFields, `spec.storage.storageClassName="{storageClass}"`)...))
 	EnableCompaction = define("EnableCompaction", "To delete old revisions and keep the current value of every key, set {fields}",
 		patchCluster(`spec.maintenance.compaction.policy="WhenNeeded"`))
-	ShowUsage  = define("ShowUsage", "To stay within the quota, first see which keys fill the database", plugin("usage {cluster}"))
-	DeleteKeys = define("DeleteKeys", "If no application needs the keys with some prefix, delete them",
+	ShowWriters = define("ShowWriters", "Find the user and the pod that fill the database", plugin("top {cluster} --sort written"))
+	ShowUsage   = define("ShowUsage", "To stay within the quota, first see which keys fill the database", plugin("usage {cluster}"))
+	DeleteKeys  = define("DeleteKeys", "If no application needs the keys with some prefix, delete them",
 		plugin("etcdctl {cluster} -- del --prefix {prefix}"), deletes("those keys"))
 
 	RaiseMaxPause          = define("RaiseMaxPause", "To accept such pauses, set {fields}", patchCluster(`spec.maintenance.defragmentation.maxPause="{pause}"`))

@@ -11,6 +11,7 @@ import (
 const (
 	group       = "etcd.quorate.dev"
 	thisCluster = "etcdcluster." + group + " {cluster}"
+	thisUser    = "etcduser." + group + " {user}"
 )
 
 // entry is the template of an Advice.

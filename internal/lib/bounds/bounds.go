@@ -19,6 +19,9 @@ const (
 	MaxHeaderBytes = 16 << 10
 )
 
+// MaxAuthResponseBytes replaces MaxResponseBytes for etcd's lists of users and roles. Each of 500 EtcdUsers can have three roles.
+const MaxAuthResponseBytes = 96 << 10
+
 // MaxSecretBytes limits how much data of one Secret is kept in memory. A bundle of all public CAs is smaller.
 const MaxSecretBytes = 256 << 10
 

@@ -26,17 +26,17 @@ type Auth struct{ member *clientv3.Client }
 // NewAuth returns a client for the first endpoint of target. The caller must call Close.
 func NewAuth(target Target) (*Auth, error) {
 	endpoint := target.Endpoints[0]
-	member, err := dial(target, endpoint, append(boundedDialOptions(endpoint), grpc.WithChainUnaryInterceptor(withWriteTimeout))...)
+	member, err := dial(target, endpoint, append(boundedDialOptions(endpoint), grpc.WithChainUnaryInterceptor(withAuthBounds))...)
 	if err != nil {
 		return nil, err
 	}
 	return &Auth{member}, nil
 }
 
-func withWriteTimeout(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker, opts ...grpc.CallOption) error {
+func withAuthBounds(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker, opts ...grpc.CallOption) error {
 	ctx, cancel := context.WithTimeout(ctx, bounds.EtcdWriteTimeout)
 	defer cancel()
-	return invoke(ctx, method, req, reply, cc, opts...)
+	return invoke(ctx, method, req, reply, cc, append(opts, grpc.MaxCallRecvMsgSize(bounds.MaxAuthResponseBytes))...)
 }
 
 // Close closes the connection.

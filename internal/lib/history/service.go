@@ -5,11 +5,12 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"strings"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/quorate/quorate/internal/lib/grpcjson"
 )
 
 const (
@@ -21,31 +22,7 @@ const (
 
 // Register makes server answer Method with list, behind the server's interceptors.
 func Register(server *grpc.Server, list func(context.Context, *pb.RangeRequest) (Page, error)) {
-	registerMethod(server, Method, func(ctx context.Context, request *pb.RangeRequest) (any, error) { return list(ctx, request) })
-}
-
-// registerMethod adds a service with one method, which responds with the result of answer as JSON in a BytesValue.
-func registerMethod[Request any](server *grpc.Server, method string, answer func(context.Context, *Request) (any, error)) {
-	serviceName, methodName, _ := strings.Cut(method[1:], "/")
-	serve := func(ctx context.Context, request any) (any, error) {
-		result, err := answer(ctx, request.(*Request))
-		if err != nil {
-			return nil, err
-		}
-		encoded, err := json.Marshal(result)
-		return wrapperspb.Bytes(encoded), err
-	}
-	handler := func(_ any, ctx context.Context, decode func(any) error, intercept grpc.UnaryServerInterceptor) (any, error) {
-		request := new(Request)
-		if err := decode(request); err != nil {
-			return nil, err
-		}
-		if intercept == nil {
-			return serve(ctx, request)
-		}
-		return intercept(ctx, request, &grpc.UnaryServerInfo{FullMethod: method}, serve)
-	}
-	server.RegisterService(&grpc.ServiceDesc{ServiceName: serviceName, Methods: []grpc.MethodDesc{{MethodName: methodName, Handler: handler}}}, nil)
+	grpcjson.Register(server, Method, func(ctx context.Context, request *pb.RangeRequest) (any, error) { return list(ctx, request) })
 }
 
 var errInvalidPage = errors.New("the member returned an invalid list of changes")

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/grpcjson"
 )
 
 const (
@@ -65,7 +66,7 @@ func FormatUser(name string) string {
 
 // RegisterWriters makes server answer WritersMethod with list, behind the server's interceptors.
 func RegisterWriters(server *grpc.Server, list func(context.Context, WritersQuery) ([]*Writer, error)) {
-	registerMethod(server, WritersMethod, func(ctx context.Context, request *wrapperspb.BytesValue) (any, error) {
+	grpcjson.Register(server, WritersMethod, func(ctx context.Context, request *wrapperspb.BytesValue) (any, error) {
 		var query WritersQuery
 		const otherFields = 2
 		if bytes.Count(request.Value, []byte(",")) >= MaxWriterRevisions+otherFields || json.Unmarshal(request.Value, &query) != nil ||

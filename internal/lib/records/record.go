@@ -23,7 +23,7 @@ const (
 const revisionKeyBytes = 17
 
 // Field numbers of mvccpb.KeyValue.
-const fieldKey, fieldVersion, fieldLease = 1, 4, 6
+const fieldKey, fieldVersion, fieldValue, fieldLease = 1, 4, 5, 6
 
 // RevisionKey returns the key of the first record of a revision.
 func RevisionKey(revision int64) []byte {
@@ -50,6 +50,12 @@ func (r Record) IsTombstone() bool {
 func (r Record) UserKey() []byte {
 	key, _ := protowire.ConsumeBytes(r.findField(fieldKey, protowire.BytesType))
 	return key
+}
+
+// UserValue returns the value as clients see it.
+func (r Record) UserValue() []byte {
+	value, _ := protowire.ConsumeBytes(r.findField(fieldValue, protowire.BytesType))
+	return value
 }
 
 // Version returns the number of puts since the key was created, or 0 for a tombstone.

@@ -40,7 +40,17 @@ func (h *Handler) HTTPHandler() http.Handler {
 	mux.HandleFunc("PUT "+memberapi.PathSnapshot, h.putSnapshot)
 	mux.HandleFunc("GET "+memberapi.PathWAL, h.newWALHandler())
 	mux.HandleFunc("GET "+memberapi.PathRecords, h.newRecordsHandler())
+	mux.HandleFunc("GET "+memberapi.PathUserSpace, h.serveUserSpace)
 	return authorizeClient(mux)
+}
+
+func (h *Handler) serveUserSpace(w http.ResponseWriter, r *http.Request) {
+	var space memberapi.UserSpace
+	var err error
+	if running := h.View().Server; running != nil {
+		space, err = running.UserSpace()
+	}
+	h.writeResponse(w, r, space, err)
 }
 
 // serveTask decodes a request and runs it as a task.

@@ -44,10 +44,12 @@ var checks = []check{
 	{"own-fence", (*Filter).protectOwnFence},
 	{"fence", (*Filter).holdWhileFenced},
 
-	// What a permitted write costs, given the stored data.
+	// What a permitted request costs, given the stored data.
 	{shareCheck, (*Filter).chargeBlockingTime},
 	{"rewritten-values", (*Filter).countRewrittenValues},
 	{"write-rate", (*Filter).limitWriteRate},
+	{"read-rate", (*Filter).limitReadRate},
+	{spaceCheck, (*Filter).limitSpace},
 
 	// What the members have room for.
 	{"log-memory", (*Filter).awaitLogMemory},
@@ -63,6 +65,7 @@ const (
 	memoryCheck = "caller-memory"
 	// sizeCheck also counts the refusals of WrapJSON.
 	sizeCheck = "message-size"
-	// shareCheck also runs for the transactions of Lock and Election.
+	// shareCheck and spaceCheck also run for the transactions of Lock and Election.
 	shareCheck = "time-share"
+	spaceCheck = "space"
 )

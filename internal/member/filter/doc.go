@@ -16,6 +16,8 @@
 //   - membudget bounds the memory of each caller.
 //   - timeshare divides the time of etcd's apply loop.
 //   - paging and catchup serve the later pages of a list, and the watches that are behind (reads.go).
+//   - activity counts the recent load by client and prefix (counting.go, load_report.go).
+//   - space measures the live keys of the users with a space limit (space_limit.go).
 //   - writers remembers who has written which revision.
 //
 // "Root" is a user with etcd's role root, and every admitted caller while authentication is off. A "stranger" is a caller that the

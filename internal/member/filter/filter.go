@@ -21,12 +21,15 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/load"
 	"github.com/quorate/quorate/internal/lib/records"
+	"github.com/quorate/quorate/internal/member/filter/activity"
 	"github.com/quorate/quorate/internal/member/filter/authn"
 	"github.com/quorate/quorate/internal/member/filter/catchup"
 	"github.com/quorate/quorate/internal/member/filter/membudget"
 	"github.com/quorate/quorate/internal/member/filter/pace"
 	"github.com/quorate/quorate/internal/member/filter/paging"
+	"github.com/quorate/quorate/internal/member/filter/space"
 	"github.com/quorate/quorate/internal/member/filter/writers"
 )
 
@@ -81,6 +84,11 @@ type Filter struct {
 	cursors  paging.Cursors
 	history  *catchup.History
 
+	activity *activity.Recorder
+	space    *space.Meter
+	// measuredAccounts are the users whose prefixes space tracks. Only MeasureSpace uses it.
+	measuredAccounts *authn.Accounts
+
 	loads    loadTable
 	streams  sync.Map            // set of *stream
 	inFlight *semaphore.Weighted // bytes of large writes
@@ -119,7 +127,8 @@ type Config struct {
 	Reads Reads
 }
 
-// New returns the filter for an etcd that accepts certificates as users. The caller must call Sweep every SweepInterval.
+// New returns the filter for an etcd that accepts certificates as users. The caller must call Sweep every SweepInterval, and
+// MeasureSpace every SpaceInterval.
 func New(server *etcdserver.EtcdServer, config Config) *Filter {
 	logins := int64(max(2, runtime.GOMAXPROCS(0)/2))
 	f := &Filter{
@@ -133,6 +142,7 @@ func New(server *etcdserver.EtcdServer, config Config) *Filter {
 	f.memory = membudget.New(callerMemory, func(c *authn.Caller) *membudget.Use { return &f.loads.find(c).memory })
 	f.readGate = membudget.NewReadGate(cmp.Or(config.ReadMemory, math.MaxInt64))
 	f.history = f.newHistory()
+	f.activity, f.space = activity.NewRecorder(time.Now()), space.NewMeter(f.database)
 	f.writers = writers.NewRecorder(server, config.Member.VisitRecords)
 	return f
 }
@@ -147,6 +157,9 @@ type request struct {
 	proposal  proposal
 	caller    authn.Caller
 	load      *userLoad
+	// isAdmitted is true once the request has passed the checks. cost is its load so far.
+	isAdmitted bool
+	cost       load.Figures
 	// opensStream is true for the opening of a stream. Only its messages count as load.
 	opensStream bool
 	// releasesLock is true for a deletion by the Lock service. A caller whose token has ended while it waited must not keep the lock.
@@ -167,15 +180,24 @@ func (f *Filter) ServeUnary(ctx context.Context, method string, message any, nex
 	defer f.recoverIfStopping(&err)
 	r := f.newRequest(ctx, method, message)
 	defer r.finish()
+	defer f.countRequest(r)
 	if err := f.admit(r); err != nil {
 		return nil, err
 	}
 	if login, ok := message.(*pb.AuthenticateRequest); ok {
 		return f.serveLogin(r, login)
 	}
-	defer f.observeDuration(r, time.Now())
+
+	start := time.Now()
 	response, err := f.forward(r, f.continueLists(r, r.listInTurn(next)))
 	if err != nil {
+		response = nil // It may be a nil pointer of the response's type.
+	}
+
+	duration := time.Since(start)
+	r.countResponse(response, duration)
+	r.chargeRead()
+	if f.observeDuration(r, duration); err != nil {
 		return nil, err
 	}
 
@@ -263,11 +285,14 @@ func (r *request) release() {
 
 // admit counts a request and checks it.
 func (f *Filter) admit(r *request) error {
+	r.cost.Requests = 1
 	r.load.requests.Inc()
 	if err := f.runChecks(r); err != nil {
 		return err
 	}
-	r.load.writtenBytes.Add(float64(r.proposal.bytes))
+
+	r.isAdmitted, r.cost.WrittenBytes = true, float64(r.proposal.bytes)
+	r.load.writtenBytes.Add(r.cost.WrittenBytes)
 	return nil
 }
 
@@ -292,6 +317,7 @@ func (f *Filter) Sweep() {
 	f.memory.ForgetIdleStrangers()
 	f.history.Sweep()
 	f.sweepReads()
+	f.activity.Expire(time.Now())
 
 	state := f.Auth.State()
 	if state == f.sweptState {

@@ -6,13 +6,14 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/quorate/quorate/internal/lib/history"
+	"github.com/quorate/quorate/internal/lib/load"
 	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
 	"github.com/quorate/quorate/internal/member/filter/pace"
 )
 
-// listInTurn returns next, limited to one call of history.Method or history.WritersMethod for the user.
+// listInTurn returns next, limited to one call of Quorate's own methods for the user.
 func (r *request) listInTurn(next grpc.UnaryHandler) grpc.UnaryHandler {
-	if r.method != history.Method && r.method != history.WritersMethod {
+	if r.method != history.Method && r.method != history.WritersMethod && r.method != load.Method {
 		return next
 	}
 	return func(ctx context.Context, message any) (any, error) {

@@ -70,6 +70,10 @@ func forwardStep[Request, Response any](f *Filter, r *request, next func(context
 		r.load.countRefusal(shareCheck)
 		return nil, err
 	}
+	if err := f.limitSpace(r); err != nil {
+		r.load.countRefusal(spaceCheck)
+		return nil, err
+	}
 	response, err := f.forward(r, func(ctx context.Context, message any) (any, error) { return next(ctx, message.(Request)) })
 	typed, _ := response.(*Response)
 	return typed, err

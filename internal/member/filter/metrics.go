@@ -11,6 +11,15 @@ var (
 	writtenBytesTotal = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "quorate_member_user_written_bytes_total", Help: "Size of a user's writes that this member has passed to etcd.",
 	}, []string{"user"})
+	readBytesTotal = prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "quorate_member_user_read_bytes_total", Help: "Size of the keys and values that this member has sent to a user, in responses and events.",
+	}, []string{"user"})
+	requestSecondsTotal = prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "quorate_member_user_request_seconds_total", Help: "Time that etcd has worked for a user's requests, without their waits for the disk or for others.",
+	}, []string{"user"})
+	grantedLeasesTotal = prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "quorate_member_user_granted_leases_total", Help: "Leases that were granted to a user through this member.",
+	}, []string{"user"})
 	blockingSecondsTotal = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "quorate_member_user_blocking_seconds_total", Help: "Estimated time for which a user's costly requests make all writes wait.",
 	}, []string{"user"})
@@ -29,6 +38,15 @@ var (
 	})
 )
 
+// userMetrics are those with the label user.
+var userMetrics = []*prometheus.MetricVec{
+	requestsTotal.MetricVec, writtenBytesTotal.MetricVec, readBytesTotal.MetricVec, requestSecondsTotal.MetricVec, grantedLeasesTotal.MetricVec,
+	blockingSecondsTotal.MetricVec, openWatches.MetricVec, refusalsTotal.MetricVec,
+}
+
 func init() {
-	prometheus.MustRegister(requestsTotal, writtenBytesTotal, blockingSecondsTotal, openWatches, refusalsTotal, requestDuration, continuedPages)
+	prometheus.MustRegister(
+		requestsTotal, writtenBytesTotal, readBytesTotal, requestSecondsTotal, grantedLeasesTotal, blockingSecondsTotal, openWatches, refusalsTotal,
+		requestDuration, continuedPages,
+	)
 }

@@ -10,6 +10,7 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 
 	"github.com/quorate/quorate/internal/lib/history"
+	"github.com/quorate/quorate/internal/lib/load"
 	"github.com/quorate/quorate/internal/member/filter/authn"
 	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
 )
@@ -45,6 +46,7 @@ var audiences = map[string]audience{
 	etcdrpc.WatchMethod:                   anyUser,
 	history.Method:                        anyUser,
 	history.WritersMethod:                 anyUser, // ListWriters checks the keys
+	load.Method:                           anyUser, // ReadLoad checks the keys
 	"/etcdserverpb.Lease/LeaseGrant":      anyUser,
 	etcdrpc.RevokeMethod:                  anyUser,
 	etcdrpc.KeepAliveMethod:               anyUser,

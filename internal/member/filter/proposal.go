@@ -34,7 +34,7 @@ func describeProposal(message any) proposal {
 	case *pb.RangeRequest, *pb.WatchRequest, *pb.LeaseKeepAliveRequest, *pb.LeaseTimeToLiveRequest, *pb.MemberListRequest, *pb.StatusRequest,
 		*pb.HashKVRequest, *pb.AuthenticateRequest, *v3electionpb.LeaderRequest, *grpc_health_v1.HealthCheckRequest, *grpc_health_v1.HealthListRequest:
 		return proposal{}
-	case *wrapperspb.BytesValue: // history.WritersMethod
+	case *wrapperspb.BytesValue: // history.WritersMethod and load.Method
 		return proposal{}
 	case *pb.TxnRequest:
 		if !hasOperation(m, isProposed) {

@@ -5,11 +5,14 @@ import (
 	"math/rand/v2"
 	"time"
 
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/filter/authn"
 	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
+	"github.com/quorate/quorate/internal/member/filter/membudget"
 	"github.com/quorate/quorate/internal/member/filter/pace"
 	"github.com/quorate/quorate/internal/member/filter/timeshare"
 )
@@ -38,6 +41,79 @@ func (f *Filter) limitWriteRate(r *request) error {
 	return awaitRate(r, &r.load.writeRate, r.caller.Limits.WrittenBytesPerSecond, r.proposal.bytes, "writtenBytesPerSecond")
 }
 
+// maxLimitedLists is how many lists of a user with a limit on its reads run at once. Their size is known only afterwards, so this bounds
+// both the burst and the pause that follows it.
+const maxLimitedLists = 2
+
+// limitReadRate lets a read wait until the user's earlier responses are within its limit. Writes pass unless they list keys, so that a
+// user in debt can still take and renew its locks. The messages of a stream wait in paceSent.
+func (f *Filter) limitReadRate(r *request) error {
+	if r.readRate() == 0 || !returnsKeys(r.method) || r.opensStream {
+		return nil
+	}
+
+	listsKeys := false
+	etcdrpc.Walk(r.message, func(part any) {
+		read, isRead := part.(*pb.RangeRequest)
+		listsKeys = listsKeys || isRead && membudget.IsList(read) && read.Limit != 1
+	})
+	if !listsKeys && r.proposal.bytes > 0 {
+		return nil
+	}
+
+	awaitEarlierReads := func() error { return awaitRate(r, &r.load.readRate, r.readRate(), 0, "readBytesPerSecond") }
+	if err := awaitEarlierReads(); err != nil || !listsKeys || r.method == etcdrpc.RangeStreamMethod {
+		return err
+	}
+	if err := r.acquire(r.load.limitedLists, 1); err != nil {
+		return err
+	}
+	return awaitEarlierReads()
+}
+
+// readRate returns the caller's limit on its reads, or 0.
+func (r *request) readRate() int64 { return readRateOf(&r.caller) }
+
+func readRateOf(c *authn.Caller) int64 {
+	if c.Name == etcd.Root {
+		return 0
+	}
+	return c.Limits.ReadBytesPerSecond
+}
+
+// chargeRead counts the response to a unary call against the later reads of its user.
+func (r *request) chargeRead() {
+	if rate := r.readRate(); rate > 0 {
+		r.load.readRate.Reserve(rate, int64(r.cost.ReadBytes), math.MaxInt64)
+	}
+}
+
+// paceSent lets a message with keys wait for the limit of its user. A refusal would end all watches of the stream. A change of the limit
+// ends the wait, which can take minutes.
+func (s *stream) paceSent(bytes int64) error {
+	if bytes == 0 {
+		return nil
+	}
+	currentRate := func() int64 { return readRateOf(new(s.verify())) }
+	rate := currentRate()
+	if rate == 0 {
+		return nil
+	}
+
+	wait, _ := s.opening.load.readRate.Reserve(rate, bytes, math.MaxInt64)
+	for ; wait > 0 && currentRate() == rate; wait -= maxRateWait {
+		if err := pace.Sleep(s.Context(), min(wait, maxRateWait)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// delayRefusal waits for refusalDelay. Without jitter, the retries would arrive in waves.
+func delayRefusal(r *request) {
+	_ = pace.Sleep(r.ctx, pace.WaitBudget(r.ctx, refusalDelay/2+rand.N(refusalDelay)))
+}
+
 func awaitRate(r *request, b *pace.Bucket, rate, cost int64, field string) error {
 	if rate == 0 || r.caller.Name == etcd.Root { // the operator and its Jobs
 		return nil
@@ -48,7 +124,7 @@ func awaitRate(r *request, b *pace.Bucket, rate, cost int64, field string) error
 	}
 	switch wait, reserved := b.Reserve(rate, cost, longestWait); {
 	case !reserved:
-		_ = pace.Sleep(r.ctx, pace.WaitBudget(r.ctx, refusalDelay/2+rand.N(refusalDelay))) // Without jitter, the retries would arrive in waves.
+		delayRefusal(r)
 		return status.Errorf(codes.ResourceExhausted, "etcdserver: user %s exceeds its limit %s=%d; retry later, or raise spec.limits of its EtcdUser",
 			r.caller.Name, field, rate)
 	case wait > 0:

@@ -102,6 +102,8 @@ type stream struct {
 	// firstChunk is the memory for which a RangeStream has waited, until its first message.
 	firstChunk     *membudget.Reservation
 	lastChunkBytes int64
+	// chunkRequestedAt is when etcd began to read the next message of a RangeStream.
+	chunkRequestedAt time.Time
 }
 
 func (s *stream) Context() context.Context { return s.opening.ctx }
@@ -133,6 +135,7 @@ func (s *stream) RecvMsg(message any) error {
 	if err := r.ctx.Err(); err != nil {
 		return err
 	}
+	defer s.filter.countRequest(r)
 	if err := s.filter.admit(r); err != nil {
 		r.reservation.Release()
 		return err
@@ -148,6 +151,7 @@ func (s *stream) RecvMsg(message any) error {
 		s.renewal = renewal{lease: m.ID, attempts: 1}
 	case *pb.RangeRequest:
 		s.reads[0], s.firstChunk = openRead{keys: etcdrpc.KeyRange{Key: m.Key, End: m.RangeEnd}}, r.reservation
+		s.chunkRequestedAt = time.Now()
 	case *v3electionpb.LeaderRequest:
 		s.reads[0] = openRead{keys: candidatesOf(m.Name)}
 	}
@@ -174,6 +178,10 @@ func (s *stream) chargeWatch(request *pb.WatchRequest) openRead {
 }
 
 func (s *stream) SendMsg(message any) error {
+	if err := s.paceSent(s.countSent(message)); err != nil {
+		return err
+	}
+
 	s.verify()
 	response, isWatch := message.(*pb.WatchResponse)
 	if isWatch && !s.trackWatch(response) {
@@ -182,8 +190,9 @@ func (s *stream) SendMsg(message any) error {
 	if errors.Is(context.Cause(s.Context()), errRevoked) {
 		return s.Context().Err()
 	}
-	if chunk, ok := message.(interface{ GetRangeResponse() *pb.RangeResponse }); ok { // Only etcd 3.7 has the type.
+	if chunk, ok := message.(rangeChunk); ok {
 		s.holdChunk(chunk.GetRangeResponse())
+		defer func() { s.chunkRequestedAt = time.Now() }()
 	}
 	if err := s.call.ChargeMessage(s.Context(), message); err != nil {
 		return err

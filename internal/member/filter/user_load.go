@@ -2,11 +2,9 @@ package filter
 
 import (
 	"sync"
-	"time"
 	"unicode/utf8"
 
 	"github.com/prometheus/client_golang/prometheus"
-	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"golang.org/x/sync/semaphore"
 
 	"github.com/quorate/quorate/internal/member/filter/authn"
@@ -26,12 +24,17 @@ const (
 
 // userLoad holds the metrics and the rate limiters of one user.
 type userLoad struct {
-	label                  string
-	requests, writtenBytes prometheus.Counter
-	watches                prometheus.Gauge
-	requestRate, writeRate pace.Bucket
-	memory                 membudget.Use
-	share                  *timeshare.Share
+	label string
+
+	requests, writtenBytes, readBytes, seconds, leases prometheus.Counter
+	watches                                            prometheus.Gauge
+
+	requestRate, writeRate, readRate pace.Bucket
+	// limitedLists admits the lists of a user with a limit on its reads. See maxLimitedLists.
+	limitedLists *semaphore.Weighted
+
+	memory membudget.Use
+	share  *timeshare.Share
 	// These admit one call or watch of the user to the member's queues for the history, so that the users take turns.
 	listing, catchingUp *semaphore.Weighted
 }
@@ -39,8 +42,9 @@ type userLoad struct {
 func newUserLoad(label string) *userLoad {
 	l := &userLoad{
 		label: label, requests: requestsTotal.WithLabelValues(label), writtenBytes: writtenBytesTotal.WithLabelValues(label),
-		watches: openWatches.WithLabelValues(label),
-		share:   timeshare.NewShare(blockingSecondsTotal.WithLabelValues(label)), listing: semaphore.NewWeighted(1), catchingUp: semaphore.NewWeighted(1),
+		readBytes: readBytesTotal.WithLabelValues(label), seconds: requestSecondsTotal.WithLabelValues(label),
+		leases: grantedLeasesTotal.WithLabelValues(label), watches: openWatches.WithLabelValues(label), limitedLists: semaphore.NewWeighted(maxLimitedLists),
+		share: timeshare.NewShare(blockingSecondsTotal.WithLabelValues(label)), listing: semaphore.NewWeighted(1), catchingUp: semaphore.NewWeighted(1),
 	}
 	l.memory.OnRefusal = func() { l.countRefusal(memoryCheck) }
 	return l
@@ -93,30 +97,8 @@ func (t *loadTable) retain(isUser func(name string) bool) {
 		if delete(t.byName, name); load.label == otherLabel {
 			continue
 		}
-		requestsTotal.DeleteLabelValues(name)
-		writtenBytesTotal.DeleteLabelValues(name)
-		openWatches.DeleteLabelValues(name)
-		blockingSecondsTotal.DeleteLabelValues(name)
-		for _, c := range checks {
-			refusalsTotal.DeleteLabelValues(name, c.name)
+		for _, metric := range userMetrics {
+			metric.DeletePartialMatch(prometheus.Labels{"user": name})
 		}
 	}
 }
-
-var readDuration, writeDuration = requestDuration.WithLabelValues("read"), requestDuration.WithLabelValues("write")
-
-// observeDuration ignores the calls that are slow by design, such as waiting for a lock.
-func (f *Filter) observeDuration(r *request, start time.Time) {
-	switch r.message.(type) {
-	case *pb.RangeRequest, *pb.PutRequest, *pb.DeleteRangeRequest, *pb.TxnRequest:
-		duration := time.Since(start)
-		if f.requestNanos.Add(int64(duration)); r.proposal.bytes > 0 {
-			writeDuration.Observe(duration.Seconds())
-		} else {
-			readDuration.Observe(duration.Seconds())
-		}
-	}
-}
-
-// RequestTime returns the total time that etcd has taken for reads and writes of keys.
-func (f *Filter) RequestTime() time.Duration { return time.Duration(f.requestNanos.Load()) }

@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/tls"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -174,6 +175,15 @@ func (c *Client) ForceNewCluster(ctx context.Context, req memberapi.ForceNewClus
 	return c.call(ctx, http.MethodPost, memberapi.PathForceNewCluster, req)
 }
 
+// UserSpace returns the space that the users with a space limit take. The error wraps ErrUnknownPath for an agent of an earlier release.
+func (c *Client) UserSpace(ctx context.Context) (memberapi.UserSpace, error) {
+	get, err := http.NewRequestWithContext(ctx, http.MethodGet, c.baseURL+memberapi.PathUserSpace, nil)
+	if err != nil {
+		return memberapi.UserSpace{}, fmt.Errorf("build request %s: %w", memberapi.PathUserSpace, err)
+	}
+	return send[memberapi.UserSpace](c.http, get)
+}
+
 // PutSnapshot uploads a snapshot to the agent's empty volume. Only ctx limits its duration. It does not read body if
 // the agent rejects the request or already has the snapshot. It waits up to connectTimeout for an agent that is not
 // reachable yet.
@@ -241,6 +251,9 @@ func send[T any](client *http.Client, req *http.Request) (T, error) {
 	return result, nil
 }
 
+// ErrUnknownPath means that the agent is of a release that does not have the request.
+var ErrUnknownPath = errors.New("404 Not Found")
+
 // sendForBody returns a response with status 200, whose body the caller must bound and close.
 func sendForBody(client *http.Client, req *http.Request) (*http.Response, error) {
 	resp, err := client.Do(req)
@@ -251,6 +264,9 @@ func sendForBody(client *http.Client, req *http.Request) (*http.Response, error)
 		return resp, nil
 	}
 	defer func() { _ = resp.Body.Close() }()
+	if resp.StatusCode == http.StatusNotFound {
+		return nil, fmt.Errorf("agent answered %s: %w", req.URL.Path, ErrUnknownPath)
+	}
 	refusal := &memberapi.Refusal{}
 	if err := bounds.Decode(resp.Body, refusal); err != nil {
 		return nil, fmt.Errorf("agent answered %s: %s", req.URL.Path, bounds.SanitizeText(resp.Status))

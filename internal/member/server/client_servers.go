@@ -18,6 +18,7 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/history"
+	"github.com/quorate/quorate/internal/lib/load"
 	"github.com/quorate/quorate/internal/member/clientconn"
 	"github.com/quorate/quorate/internal/member/filter"
 	"github.com/quorate/quorate/internal/member/filter/membudget"
@@ -115,6 +116,7 @@ func (s *Server) newGRPCServer(streamCtx context.Context, workers uint32) *grpc.
 	s.filter.RegisterLockServices(server)
 	history.Register(server, s.Scanner.ListChanges)
 	history.RegisterWriters(server, s.filter.ListWriters)
+	load.Register(server, s.filter.ReadLoad)
 	return server
 }
 

@@ -92,6 +92,29 @@ func (s *Server) ReadKey(key []byte, revision int64) (found *mvccpb.KeyValue, er
 // RecordLargeWrite implements filter.Member.
 func (s *Server) RecordLargeWrite(bytes int64) { s.shortages.unpolledBytes.Add(bytes) }
 
+// measureSpaceOfUsers waits until the member has joined, because etcd may replace the database without locking until then.
+func (s *Server) measureSpaceOfUsers() {
+	if s.HasJoined() && s.Self() != nil {
+		s.filter.MeasureSpace(s.Clients.ctx)
+	}
+}
+
+// UserSpace returns the space that the users with a space limit take. It is empty until the member has joined.
+func (s *Server) UserSpace() (memberapi.UserSpace, error) {
+	if !s.HasJoined() {
+		return memberapi.UserSpace{}, nil
+	}
+
+	all, err := s.filter.ListSpace()
+	measured := memberapi.UserSpace{UsedBytes: map[string]int64{}}
+	for _, space := range all {
+		if space.Used != nil {
+			measured.UsedBytes[space.User] = *space.Used
+		}
+	}
+	return measured, err
+}
+
 // readMemory follows the memory limit, which an in-place resize changes.
 func (s *Server) readMemory() int64 {
 	return cmp.Or(s.config.ReadMemory, membudget.ReadMemory(cgroup.MemoryLimit()))

@@ -107,6 +107,7 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 	go s.repeat(checksPerSample*s.checkInterval(), s.samples.update)
 	go s.repeat(termSampleInterval, func() { s.sampleTerm() })
 	go s.repeat(filter.SweepInterval, s.filter.Sweep)
+	go s.repeat(filter.SpaceInterval, s.measureSpaceOfUsers)
 	go s.repeat(checksPerKeyRead*s.checkInterval(), func() { s.filter.SetReadMemory(s.readMemory()) })
 	go s.repeat(checksPerKeyRead*s.checkInterval(), s.reloadTokenKey)
 	go s.measureIncomingDatabase()

@@ -85,7 +85,8 @@ type clusterSpec struct {
 	operator, shared string
 	// sharedPolicy is empty for the default.
 	sharedPolicy v1alpha1.SharedClientPolicy
-	// usernames has the name in etcd of each EtcdUser.
+	// usernames has the name in etcd of each EtcdUser. It is false for a suspended one, whose user and role are removed like those
+	// of a deleted one. So every agent refuses it, and only its Secret keeps its credentials.
 	usernames map[string]bool
 }
 
@@ -133,16 +134,16 @@ func planCluster(spec clusterSpec, have authStore, randomPassword string) (chang
 	return changes
 }
 
-// planRevocations removes the users and roles without an EtcdUser, and a shared client that the spec denies.
+// planRevocations removes the users and roles without an active EtcdUser, and a shared client that the spec denies.
 func planRevocations(spec clusterSpec, have authStore) (changes []etcd.AuthChange) {
-	isOrphan := func(name string) bool { return v1alpha1.IsManagedUsername(name) && !spec.usernames[name] }
 	for _, user := range have.users {
-		if isOrphan(user) || user == spec.shared && spec.sharedPolicy == v1alpha1.SharedClientDenied {
+		isOrphan := user != spec.shared && !spec.usernames[user] && have.isManaged(user)
+		if isOrphan || user == spec.shared && spec.sharedPolicy == v1alpha1.SharedClientDenied {
 			changes = append(changes, etcd.AuthChange{Op: etcd.UserDelete, User: user})
 		}
 	}
 	for _, role := range have.roles {
-		if isOrphan(role) {
+		if user, isManaged := userOfRole(role); isManaged && !spec.usernames[user] {
 			changes = append(changes, etcd.AuthChange{Op: etcd.RoleDelete, Role: role})
 		}
 	}
@@ -185,24 +186,29 @@ type credentials struct {
 	lacksPassword bool
 }
 
+func (c credentials) isUsable() bool { return c.issued && !c.lacksPassword }
+
 // account is the observed user and role of one EtcdUser.
 type account struct {
 	hasUser, hasRole, wrongPassword bool
-	roles                           []string
-	permissions                     []etcd.Permission
-	// hasLimitsRole and limitsPermissions describe the role for the limits in the spec, whether or not the user has it.
-	hasLimitsRole     bool
-	limitsPermissions []etcd.Permission
+	// unconfirmedPassword is the result of hasUnconfirmedPassword.
+	unconfirmedPassword bool
+	roles               []string
+	permissions         []etcd.Permission
+	// limitsRoles has the permissions of the existing roles for the limits in the spec, whether or not the user has them.
+	limitsRoles map[string][]etcd.Permission
 }
 
-// planUser returns the changes for one EtcdUser. It creates no user without its credentials, but still updates an existing one.
+// planUser returns the changes for one EtcdUser. It creates no user without its credentials. It still updates an existing one, unless
+// that may have a revoked password.
 func planUser(u *v1alpha1.EtcdUser, secret credentials, have account) (changes []etcd.AuthChange) {
-	if (!secret.issued || secret.lacksPassword) && !have.hasUser {
-		return nil
+	name, ownRole := u.Username(), roleOf(u)
+	if !secret.isUsable() && (!have.hasUser || have.unconfirmedPassword) {
+		return planRemoval(u, have)
 	}
-	name := u.Username()
+
 	if !have.hasRole {
-		changes = append(changes, etcd.AuthChange{Op: etcd.RoleAdd, Role: name})
+		changes = append(changes, etcd.AuthChange{Op: etcd.RoleAdd, Role: ownRole})
 	}
 	if have.wrongPassword { // etcd would ignore a new password if the user was created without one.
 		changes = append(changes, etcd.AuthChange{Op: etcd.UserDelete, User: name})
@@ -211,11 +217,12 @@ func planUser(u *v1alpha1.EtcdUser, secret credentials, have account) (changes [
 	if !have.hasUser {
 		changes = append(changes, etcd.AuthChange{Op: etcd.UserAdd, User: name, Password: secret.password})
 	}
-	roles := []string{name}
-	if role := limitsRoleOf(u); role != "" {
+
+	roles := limitsRolesOf(u)
+	for _, role := range roles {
 		changes = append(changes, planLimitsRole(role, have)...)
-		roles = []string{role, name} // A new user is limited before it has access.
 	}
+	roles = append(roles, ownRole) // A new user is limited before it has access.
 	if u.Spec.Admin {
 		roles = append(roles, etcd.Root)
 	}
@@ -224,11 +231,22 @@ func planUser(u *v1alpha1.EtcdUser, secret credentials, have account) (changes [
 			changes = append(changes, etcd.AuthChange{Op: etcd.UserGrantRole, User: name, Role: role})
 		}
 	}
-	changes = append(changes, planPermissions(name, u.Spec.Permissions, have.permissions)...)
+	changes = append(changes, planPermissions(ownRole, u.Spec.Permissions, have.permissions)...)
 	for _, role := range have.roles {
 		if !slices.Contains(roles, role) {
 			changes = append(changes, etcd.AuthChange{Op: etcd.UserRevokeRole, User: name, Role: role})
 		}
+	}
+	return changes
+}
+
+// planRemoval deletes the role too, because it would mark a user that a person creates under the same name as Quorate's.
+func planRemoval(u *v1alpha1.EtcdUser, have account) (changes []etcd.AuthChange) {
+	if have.hasUser {
+		changes = append(changes, etcd.AuthChange{Op: etcd.UserDelete, User: u.Username()})
+	}
+	if have.hasRole {
+		changes = append(changes, etcd.AuthChange{Op: etcd.RoleDelete, Role: roleOf(u)})
 	}
 	return changes
 }

@@ -154,14 +154,14 @@ func TestUnusablePasswordIsKept(t *testing.T) {
 		if string(secret.Data[v1alpha1.SecretKeyPassword]) != password || len(secret.Data[pki.KeyCert]) == 0 {
 			t.Errorf("%q: the password was replaced, or no certificate was issued", password)
 		}
-		if changes := planUser(u, credentialsIn(u, secret), account{}); len(changes) > 0 {
+		if changes := planUser(u, credentialsIn(u, secret, ""), account{}); len(changes) > 0 {
 			t.Errorf("%q: a new user gets %v", password, changes)
 		}
 
 		correct := cure.Follow(t, advice.CorrectPassword).Reached(problem.Message)
 		delete(secret.Data, v1alpha1.SecretKeyPassword)
 		secret, problem = planSecret(c, u, secret, ca, "random", now)
-		if got := credentialsIn(u, secret); got != (credentials{issued: true, password: "random"}) {
+		if got := credentialsIn(u, secret, ""); got != (credentials{issued: true, password: "random"}) {
 			t.Errorf("%q: after the advice, the credentials are %+v", password, got)
 		}
 		correct.Cured(cmp.Or(problem.Reason, reason.Steady))
@@ -219,7 +219,7 @@ func TestUserLimit(t *testing.T) {
 		u.CreationTimestamp, u.Status.Username = users[0].CreationTimestamp, u.Username()
 		users = append(users, u)
 	}
-	p := &pass{cluster: &v1alpha1.EtcdCluster{}, memory: &Memory{users: map[string]*userMemory{}}, result: Result{Users: map[string]Outcome{}}}
+	p := &pass{cluster: &v1alpha1.EtcdCluster{}, memory: &Memory{}, result: Result{Users: map[string]Outcome{}}}
 	if admitted := p.admitUsers(users); len(admitted) != v1alpha1.MaxUsers || p.result.Users["a-newcomer"].Reason != reason.TooManyUsers {
 		t.Errorf("%d users are admitted, and these are not: %v", len(admitted), p.result.Users)
 	}

@@ -4,58 +4,67 @@ import (
 	"context"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/utils/ptr"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
-// limitsRoleOf returns the role that carries the limits of u, or "" if it has none. Users with equal limits share a role.
-func limitsRoleOf(u *v1alpha1.EtcdUser) string {
-	var limits etcd.UserLimits
-	if requests := u.Spec.Limits.RequestsPerSecond; requests != nil {
-		limits.RequestsPerSecond = int64(*requests)
+// limitsRolesOf returns the roles that carry the limits of u. Users with equal limits share them.
+func limitsRolesOf(u *v1alpha1.EtcdUser) []string {
+	bytesOf := func(limit *resource.Quantity) int64 {
+		if limit == nil {
+			return 0
+		}
+		return limit.Value()
 	}
-	if bytes := u.Spec.Limits.WrittenBytesPerSecond; bytes != nil {
-		limits.WrittenBytesPerSecond = bytes.Value()
-	}
-	if limits == (etcd.UserLimits{}) {
-		return ""
-	}
-	return limits.RoleName()
+
+	spec := u.Spec.Limits
+	return etcd.UserLimits{
+		RequestsPerSecond: int64(ptr.Deref(spec.RequestsPerSecond, 0)), WrittenBytesPerSecond: bytesOf(spec.WrittenBytesPerSecond),
+		ReadBytesPerSecond: bytesOf(spec.ReadBytesPerSecond), SpaceBytes: bytesOf(spec.Space),
+	}.RoleNames()
 }
 
 // planLimitsRole creates the role, or removes the permissions that it was given by hand: all its users would have them.
 func planLimitsRole(role string, have account) []etcd.AuthChange {
-	if !have.hasLimitsRole {
+	permissions, exists := have.limitsRoles[role]
+	if !exists {
 		return []etcd.AuthChange{{Op: etcd.RoleAdd, Role: role}}
 	}
-	return planPermissions(role, nil, have.limitsPermissions)
+	return planPermissions(role, nil, permissions)
 }
 
 // deleteUnusedLimitsRoles deletes the limits roles that no managed user has in etcd. The specs cannot decide that, because
-// a user keeps its former role until it has the new one.
+// a user keeps its former roles until it has the new ones.
 //
-// It runs after each user, because etcd's list of roles has room for one limits role for each EtcdUser, but not for two.
+// It runs after each user, because etcd's list of roles has room for the limits of each EtcdUser once, but not twice.
 func (p *pass) deleteUnusedLimitsRoles(ctx context.Context) error {
-	roles := slices.DeleteFunc(slices.Clone(p.store.roles), func(role string) bool { return !etcd.IsLimitsRole(role) })
+	isOtherRole := func(role string) bool { return !etcd.IsLimitsRole(role) }
+	roles := slices.DeleteFunc(slices.Clone(p.store.roles), isOtherRole)
+
 	for _, user := range p.store.users {
-		if _, isKnown := p.memory.limitsRoles[user]; isKnown || !v1alpha1.IsManagedUsername(user) {
+		if _, isKnown := p.memory.limitsRoles[user]; isKnown || !p.store.isManaged(user) {
 			continue
 		}
 		if len(roles) <= v1alpha1.MaxUsers {
 			return nil // There is room to wait until this round has verified the user.
 		}
+
 		granted, err := p.readRoles(ctx, user)
 		if err != nil {
 			return err
 		}
-		p.memory.limitsRoles[user] = ""
-		if i := slices.IndexFunc(granted, etcd.IsLimitsRole); i >= 0 {
-			p.memory.limitsRoles[user] = granted[i]
-		}
+		granted = slices.DeleteFunc(granted, isOtherRole)
+		p.memory.limitsRoles[user] = slices.Clone(granted[:min(len(granted), maxLimitsRoles)])
 	}
+
 	isUsed := map[string]bool{}
-	for _, role := range p.memory.limitsRoles {
-		isUsed[role] = true
+	for _, granted := range p.memory.limitsRoles {
+		for _, role := range granted {
+			isUsed[role] = true
+		}
 	}
 	var changes []etcd.AuthChange
 	for _, role := range roles {
@@ -65,3 +74,6 @@ func (p *pass) deleteUnusedLimitsRoles(ctx context.Context) error {
 	}
 	return p.apply(ctx, changes)
 }
+
+// maxLimitsRoles bounds what Memory holds of a user. It has two kinds of such roles, and two of each while its limits change.
+const maxLimitsRoles = 4

@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/access"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/lib/podsettings"
@@ -39,8 +40,7 @@ func planSecret(
 	case live != nil && metav1.IsControlledBy(live, u):
 		secret = live.DeepCopy()
 	case live != nil && !isLeftover(live, u):
-		return nil, stalled(reason.NameTaken, "Secret %q exists and does not belong to this EtcdUser.", live.Name).
-			advise(advice.RenameUser, advice.FreeName.With("kind", "Secret", "name", live.Name))
+		return nil, describeTakenSecret(u)
 	}
 	metadata, problem := admitMetadata(c, u)
 	resource.SetMetadata(secret, podsettings.MergeMetadata(metadata, c.Spec.CommonMetadata))
@@ -49,11 +49,8 @@ func planSecret(
 	secret.Data, data[pki.KeyBundle] = data, ca[pki.KeyBundle]
 	if u.Spec.Credentials == v1alpha1.CredentialsPassword {
 		commonName, data[v1alpha1.SecretKeyUsername] = "", []byte(u.Username())
-		if len(data[v1alpha1.SecretKeyPassword]) == 0 {
-			data[v1alpha1.SecretKeyPassword] = []byte(randomPassword)
-		} else if passwordOf(u, secret) == "" { // The user wrote it, so it stays. The certificate is still renewed.
-			problem = stalled(reason.SecretInvalid, "The password in Secret %q is not used, because it is longer than %d bytes or is not UTF-8. "+
-				"An earlier password stays valid.", secret.Name, maxPasswordBytes).advise(advice.CorrectPassword.With("secret", secret.Name))
+		if invalid := planPassword(u, secret, randomPassword); invalid.Reason != "" {
+			problem = invalid
 		}
 	}
 	switch {
@@ -73,6 +70,32 @@ func planSecret(
 	}
 	maps.Copy(data, certificate)
 	return secret, problem
+}
+
+func describeTakenSecret(u *v1alpha1.EtcdUser) Outcome {
+	taken := stalled(reason.NameTaken, "Secret %q exists and does not belong to this EtcdUser.", u.SecretName())
+	if u.Spec.Credentials == v1alpha1.CredentialsPassword && u.Spec.PasswordFrom == nil {
+		taken.Message = taken.Message.Note("A password of your own belongs in a Secret of another name, which spec.passwordFrom names")
+	}
+	return taken.advise(advice.RenameUser, advice.FreeName.With("kind", "Secret", "name", u.SecretName()))
+}
+
+// planPassword gives the Secret of a user with a password either that password or the name of its source. It returns any problem.
+func planPassword(u *v1alpha1.EtcdUser, secret *corev1.Secret, randomPassword string) Outcome {
+	if source := u.Spec.PasswordFrom; source != nil {
+		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, access.AnnotationPasswordFrom, access.FormatPasswordSource(*source))
+		delete(secret.Data, v1alpha1.SecretKeyPassword)
+		return Outcome{}
+	}
+
+	delete(secret.Annotations, access.AnnotationPasswordFrom)
+	if len(secret.Data[v1alpha1.SecretKeyPassword]) == 0 {
+		secret.Data[v1alpha1.SecretKeyPassword] = []byte(randomPassword)
+	} else if passwordOf(u, secret) == "" { // The user wrote it, so it stays. The certificate is still renewed.
+		return stalled(reason.SecretInvalid, "The password in Secret %q is not used, because it is longer than %d bytes or is not UTF-8. "+
+			"An earlier password stays valid.", secret.Name, maxPasswordBytes).advise(advice.CorrectPassword.With("secret", secret.Name))
+	}
+	return Outcome{}
 }
 
 func newSecret(c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser) *corev1.Secret {
@@ -95,12 +118,16 @@ func passwordOf(u *v1alpha1.EtcdUser, secret *corev1.Secret) string {
 	return string(password)
 }
 
-// credentialsIn returns the credentials that a Secret holds for a user. secret may be nil, or have another owner.
-func credentialsIn(u *v1alpha1.EtcdUser, secret *corev1.Secret) credentials {
+// credentialsIn returns the credentials of a user. secret is its own Secret, which may be nil or have another owner. declared is the
+// password of spec.passwordFrom, or empty.
+func credentialsIn(u *v1alpha1.EtcdUser, secret *corev1.Secret, declared string) credentials {
 	if secret == nil || !metav1.IsControlledBy(secret, u) {
 		return credentials{}
 	}
 
-	password := passwordOf(u, secret)
+	password := declared
+	if u.Spec.PasswordFrom == nil {
+		password = passwordOf(u, secret)
+	}
 	return credentials{issued: true, password: password, lacksPassword: u.Spec.Credentials == v1alpha1.CredentialsPassword && password == ""}
 }

@@ -36,7 +36,7 @@ func decideSharedRole(spec clusterSpec, have authStore) string {
 // hasForeignUser reports whether etcd has a user that Quorate did not create, in this cluster or the one that it was restored from.
 func hasForeignUser(spec clusterSpec, have authStore) bool {
 	return slices.ContainsFunc(have.users, func(name string) bool {
-		return name != etcd.Root && name != spec.shared && !v1alpha1.IsManagedUsername(name) && !slices.Contains(have.formerShared, name)
+		return name != etcd.Root && name != spec.shared && !have.isManaged(name) && !slices.Contains(have.formerShared, name)
 	})
 }
 

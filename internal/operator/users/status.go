@@ -66,8 +66,11 @@ func (r *Result) ForUser(u *v1alpha1.EtcdUser, now metav1.Time) v1alpha1.EtcdUse
 	}
 	status.ObservedGeneration = u.Generation
 	printer := diagnosis.NewPrinter(u.Namespace, u.Spec.ClusterName, nil)
-	if outcome.Ready {
+	if outcome.Ready || r.Working[u.Name] {
 		status.Username, status.SecretName = u.Username(), u.SecretName()
+		if u.Spec.Credentials == v1alpha1.CredentialsPassword {
+			status.ClusterID = r.ClusterID
+		}
 	}
 	meta.SetStatusCondition(&status.Conditions, outcome.toCondition(printer, v1alpha1.ConditionReady, outcome.Ready, u.Generation, now))
 	if outcome.Stalled {
@@ -75,13 +78,34 @@ func (r *Result) ForUser(u *v1alpha1.EtcdUser, now metav1.Time) v1alpha1.EtcdUse
 	} else {
 		meta.RemoveStatusCondition(&status.Conditions, v1alpha1.ConditionStalled)
 	}
+	if space, applies := r.Space[u.Name]; applies {
+		meta.SetStatusCondition(&status.Conditions, space.toSpaceCondition(printer, u.Generation, now))
+	} else {
+		meta.RemoveStatusCondition(&status.Conditions, v1alpha1.ConditionSpaceLow)
+	}
 	status.Diagnoses = printer.Diagnoses(status.Conditions)
 	return status
 }
 
+func (o Outcome) toSpaceCondition(printer *diagnosis.Printer, generation int64, now metav1.Time) metav1.Condition {
+	condition := o.toCondition(printer, v1alpha1.ConditionSpaceLow, o.Reason != reason.WithinSpaceLimit, generation, now)
+	if o.Reason == reason.MeasuringSpace {
+		condition.Status = metav1.ConditionUnknown
+	}
+	return condition
+}
+
+func describeSuspendedUser(u *v1alpha1.EtcdUser) Outcome {
+	return waiting(reason.UserSuspended, "The user is suspended, so etcd refuses its credentials. Its keys stay.").advise(advice.ResumeUser.With("user", u.Name))
+}
+
 // describeReadyUser repeats the warning of config/crd/policy/warn_wildcards.yaml, which users of GitOps do not see.
-func describeReadyUser(u *v1alpha1.EtcdUser) Outcome {
+func describeReadyUser(u *v1alpha1.EtcdUser, passwordDifference string) Outcome {
 	outcome := ready(reason.UserReady, fmt.Sprintf("The credentials are in Secret %q.", u.SecretName()))
+	if source := u.Spec.PasswordFrom; source != nil {
+		outcome.Message = outcome.Message.Note(fmt.Sprintf("The password is in Secret %q.", source.SecretName), passwordDifference)
+	}
+
 	for i, permission := range u.Spec.Permissions {
 		if prefix, _, hasWildcard := strings.Cut(permission.Prefix, "*"); hasWildcard {
 			outcome.Message = outcome.Message.Note(fmt.Sprintf("Warning: * is no wildcard: the prefix %q matches only keys with a literal *.", permission.Prefix))

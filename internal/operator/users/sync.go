@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
@@ -25,6 +25,8 @@ import (
 const (
 	// pollInterval is how often an agent is asked for the version of the users.
 	pollInterval = 10 * time.Second
+	// idleLimitsInterval is how often the agents of an idle cluster are asked about the limits on space and reads.
+	idleLimitsInterval = 30 * time.Second
 	// A failed pass is repeated after retryDelay, and changes no ready condition, until passes have failed for failureGrace.
 	retryDelay   = 500 * time.Millisecond
 	failureGrace = 30 * time.Second
@@ -52,12 +54,14 @@ type Memory struct {
 	// spec is the input of planCluster that was last carried out in this round, or nil.
 	spec         *clusterSpec
 	sharedDenied bool
-	users        map[string]*userMemory // by name in etcd
+	users        map[types.UID]*userMemory
 	spotCheckAt  time.Time
 	failingSince time.Time
-	// limitsRoles has the limits role in etcd, or "", of each managed user for which this round has found it out.
-	limitsRoles map[string]string
+	// limitsRoles has the limits roles in etcd of each managed user for which this round has found them out.
+	limitsRoles map[string][]string
 	rootScan    rootScan
+	// outdatedMembers is enforcement.outdated of the last pass.
+	outdatedMembers []string
 }
 
 type userMemory struct {
@@ -65,6 +69,8 @@ type userMemory struct {
 	// applied is the input of planUser that was last carried out, in the given round.
 	applied userInput
 	round   int
+	// isForeign is true if etcd then had a user of this name that Quorate did not create.
+	isForeign bool
 }
 
 type userInput struct {
@@ -91,6 +97,11 @@ type Result struct {
 	// Users has outcomes by name. Default applies to the other EtcdUsers.
 	Users   map[string]Outcome
 	Default Outcome
+	// Space has the state of the condition SpaceLow, by name, for the Users to which it applies.
+	Space map[string]Outcome
+	// Working has the Users whose present credentials the etcd cluster with the ID ClusterID accepts, even if they are not ready.
+	Working   map[string]bool
+	ClusterID string
 	// Temporary is true if Cluster and Default do not apply to objects that are ready with their current spec.
 	Temporary bool
 	// Status is nil unless all users were verified.
@@ -125,9 +136,11 @@ func (s *Syncer) Sync(ctx context.Context, c *v1alpha1.EtcdCluster, users []*v1a
 	ctx, cancel := context.WithTimeout(ctx, passTimeout)
 	defer cancel()
 	if m.users == nil || m.clusterID != c.Status.ClusterID {
-		*m = Memory{clusterID: c.Status.ClusterID, users: map[string]*userMemory{}, limitsRoles: map[string]string{}}
+		*m = Memory{clusterID: c.Status.ClusterID, users: map[types.UID]*userMemory{}, limitsRoles: map[string][]string{}}
 	}
-	p := &pass{Syncer: s, cluster: c, memory: m, result: Result{Users: map[string]Outcome{}, RequeueAfter: pollInterval}}
+	p := &pass{Syncer: s, cluster: c, memory: m, result: Result{
+		Users: map[string]Outcome{}, Space: map[string]Outcome{}, Working: map[string]bool{}, ClusterID: c.Status.ClusterID, RequeueAfter: pollInterval,
+	}}
 	switch err := p.run(ctx, users); {
 	case errors.Is(err, errStaleCache):
 		p.result.RequeueAfter = retryDelay
@@ -145,8 +158,8 @@ func (s *Syncer) Sync(ctx context.Context, c *v1alpha1.EtcdCluster, users []*v1a
 	return &p.result
 }
 
-// SyncIdle is Sync for a cluster whose agents the caller polls. It asks for the next pass only when a Secret is due, and
-// leaves no Secret in the cache.
+// SyncIdle is Sync for a cluster whose agents the caller polls. It asks for the next pass only when a Secret is due, or to
+// check the limits on space and reads. It leaves no Secret in the cache.
 func (s *Syncer) SyncIdle(ctx context.Context, c *v1alpha1.EtcdCluster, users []*v1alpha1.EtcdUser, m *Memory) *Result {
 	defer s.Observer.Secrets.ForgetAll(observe.SecretsOf(c))
 	for _, u := range m.users {
@@ -163,6 +176,9 @@ func (s *Syncer) SyncIdle(ctx context.Context, c *v1alpha1.EtcdCluster, users []
 		for _, u := range m.users {
 			result.RequeueAfter = min(result.RequeueAfter, max(u.secret.dueAt.Sub(s.Observer.Now()), pollInterval))
 		}
+		if slices.ContainsFunc(users, needsCurrentAgents) {
+			result.RequeueAfter = min(result.RequeueAfter, idleLimitsInterval)
+		}
 	}
 	return result
 }
@@ -178,7 +194,6 @@ func (p *pass) run(ctx context.Context, users []*v1alpha1.EtcdUser) error {
 	if err := p.syncCluster(ctx, spec); err != nil {
 		return err
 	}
-	maps.DeleteFunc(p.memory.users, func(name string, _ *userMemory) bool { return !spec.usernames[name] })
 	switch on, outcome := decideEnabled(spec, p.memory.version.Enabled); {
 	case on:
 		admitted := p.admitUsers(users)
@@ -199,6 +214,7 @@ func (p *pass) run(ctx context.Context, users []*v1alpha1.EtcdUser) error {
 	case outcome.Stalled:
 		p.result.Cluster, p.result.Default = outcome, outcome
 	default:
+		clear(p.memory.users)
 		p.result.Cluster, p.result.Default = outcome, authDisabled(p.cluster.Name)
 		p.reportVerified(nil)
 	}
@@ -214,31 +230,37 @@ func adviseDeletion(users []*v1alpha1.EtcdUser) advice.Advice {
 	return advice.DeleteEtcdUsers.With("users", strings.Join(names, ", "))
 }
 
-// admitUsers returns at most v1alpha1.MaxUsers users, and rejects the others. A new EtcdUser never displaces one that was ready.
+// admitUsers returns at most v1alpha1.MaxUsers users with different names, and rejects and forgets the others. A new EtcdUser never
+// displaces one that was ready.
 func (p *pass) admitUsers(users []*v1alpha1.EtcdUser) (admitted []trackedUser) {
-	rank := func(u *v1alpha1.EtcdUser) int64 {
-		if u.Status.Username != "" {
-			return 0
-		}
-		return u.CreationTimestamp.Unix()
-	}
-	users = slices.SortedFunc(slices.Values(users), func(a, b *v1alpha1.EtcdUser) int {
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Name, b.Name))
-	})
-	for _, u := range users {
-		if len(admitted) == v1alpha1.MaxUsers {
+	owners, previous := findOwners(users), p.memory.users
+	p.memory.users = map[types.UID]*userMemory{}
+
+	for _, u := range sortBySeniority(users) {
+		switch owner := owners[u.Username()]; {
+		case owner != u:
+			p.result.Users[u.Name] = describeSharedUsername(owner)
+		case len(admitted) == v1alpha1.MaxUsers:
 			p.result.Users[u.Name] = stalled(reason.TooManyUsers,
 				"EtcdCluster %q already has the maximum of %d EtcdUsers.", p.cluster.Name, v1alpha1.MaxUsers).advise(advice.DeleteEtcdUsers)
-			continue
+		default:
+			m := cmp.Or(previous[u.UID], &userMemory{})
+			p.memory.users[u.UID], admitted = m, append(admitted, trackedUser{u, m})
 		}
-		m := cmp.Or(p.memory.users[u.Username()], &userMemory{})
-		p.memory.users[u.Username()], admitted = m, append(admitted, trackedUser{u, m})
 	}
 	return admitted
 }
 
 // syncUsers handles new and changed users first, then those that were verified longest ago, until passDuration is over.
 func (p *pass) syncUsers(ctx context.Context, users []trackedUser) error {
+	var limits enforcement
+	if slices.ContainsFunc(users, func(u trackedUser) bool { return needsCurrentAgents(u.EtcdUser) }) {
+		var err error
+		if limits, err = p.observeEnforcement(ctx); err != nil {
+			return err
+		}
+	}
+
 	p.scheduleSpotCheck()
 	slices.SortStableFunc(users, func(a, b trackedUser) int {
 		return cmp.Or(cmp.Compare(a.verifiedRound(), b.verifiedRound()), a.secret.dueAt.Compare(b.secret.dueAt))
@@ -255,11 +277,37 @@ func (p *pass) syncUsers(ctx context.Context, users []trackedUser) error {
 		if err := p.syncAccount(ctx, u.EtcdUser, u.userMemory); err != nil {
 			return err
 		}
-		if p.result.Users[u.Name] = u.secret.problem; u.secret.problem.Reason == "" {
-			p.result.Users[u.Name] = describeReadyUser(u.EtcdUser)
-		}
+		p.reportUser(u, limits)
 	}
 	return nil
+}
+
+// reportUser adds the outcomes of a user that matches etcd to the result.
+func (p *pass) reportUser(u trackedUser, limits enforcement) {
+	isUnenforced := needsCurrentAgents(u.EtcdUser) && len(limits.outdated) > 0
+	switch {
+	case u.isForeign:
+		p.result.Users[u.Name] = describeForeignUser(u.EtcdUser)
+	case u.Spec.Suspend:
+		p.result.Users[u.Name] = describeSuspendedUser(u.EtcdUser)
+	case u.secret.problem.Reason != "":
+		p.result.Users[u.Name] = u.secret.problem
+	case isUnenforced:
+		p.result.Users[u.Name] = limits.describeOutdatedMembers()
+	default:
+		p.result.Users[u.Name] = describeReadyUser(u.EtcdUser, u.secret.passwordDifference)
+	}
+	if !u.isForeign && !u.Spec.Suspend && u.secret.isUsable() {
+		p.result.Working[u.Name] = true
+	}
+
+	if u.Spec.Limits.Space == nil || !p.result.Working[u.Name] || isUnenforced {
+		return
+	}
+	p.result.Space[u.Name] = limits.judgeSpace(u.EtcdUser)
+	if p.result.Space[u.Name].Reason == reason.MeasuringSpace {
+		p.result.RequeueAfter = min(p.result.RequeueAfter, measuringInterval)
+	}
 }
 
 func (p *pass) reportVerified(users []trackedUser) {
@@ -281,7 +329,7 @@ func (p *pass) reportFailure(err error) {
 		outcome = waiting(reason.ClusterUnavailable, "No member of EtcdCluster %q answers and has a leader.", p.cluster.Name).advise(advice.ShowStatus)
 	case errors.Is(err, etcdclient.ErrListTooLong):
 		outcome = stalled(reason.TooManyUsers, "etcd's list of users or roles exceeds %d KiB or %d names, so Quorate changes no user.",
-			bounds.MaxResponseBytes>>10, bounds.MaxValues).advise(advice.DeleteUnusedAccounts)
+			bounds.MaxAuthResponseBytes>>10, bounds.MaxValues).advise(advice.DeleteUnusedAccounts)
 	}
 	now := p.Observer.Now()
 	p.memory.failingSince = cmp.Or(p.memory.failingSince, now)

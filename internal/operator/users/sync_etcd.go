@@ -21,6 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/lib/usertext"
+	"github.com/quorate/quorate/internal/member/memberclient"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -67,10 +68,35 @@ func (p *pass) observeVersion(ctx context.Context) error {
 
 // findVoter returns the address of a voter that has a leader, and the version that it reports. It tries the leader first.
 func (p *pass) findVoter(ctx context.Context, timeout time.Duration) (string, etcd.AuthVersion, error) {
-	config, err := pki.ControlTLS(p.secrets[pki.OperatorTLS])
+	agents, err := p.listAgents(ctx)
 	if err != nil {
 		return "", etcd.AuthVersion{}, err
 	}
+
+	for _, agent := range agents {
+		report, err := agent.ReportOnce(ctx, timeout)
+		if err != nil || report.Etcd == nil {
+			continue
+		}
+		if e := report.Etcd; e.ClusterID.String() == p.memory.clusterID && e.Leader != 0 && !e.IsLearner && !e.Defragmenting && e.NoProgress == "" {
+			return agent.Address, e.Auth, nil
+		}
+	}
+	return "", etcd.AuthVersion{}, errNoMember
+}
+
+type memberAgent struct {
+	memberclient.Agent
+	member string
+}
+
+// listAgents returns the agents of the members whose pods have an address, the leader's first.
+func (p *pass) listAgents(ctx context.Context) (agents []memberAgent, _ error) {
+	config, err := pki.ControlTLS(p.secrets[pki.OperatorTLS])
+	if err != nil {
+		return nil, err
+	}
+
 	var members []string
 	for _, m := range p.cluster.Status.Members {
 		if members = append(members, m.Name); m.Name == p.cluster.Status.Leader {
@@ -82,15 +108,9 @@ func (p *pass) findVoter(ctx context.Context, timeout time.Duration) (string, et
 		if p.Observer.Cached.Get(ctx, client.ObjectKey{Namespace: p.cluster.Namespace, Name: name}, pod) != nil || pod.Status.PodIP == "" {
 			continue
 		}
-		report, err := observe.AgentOf(p.cluster, pod, p.secrets[pki.OperatorTLS], config).ReportOnce(ctx, timeout)
-		if err != nil || report.Etcd == nil {
-			continue
-		}
-		if e := report.Etcd; e.ClusterID.String() == p.memory.clusterID && e.Leader != 0 && !e.IsLearner && !e.Defragmenting && e.NoProgress == "" {
-			return pod.Status.PodIP, e.Auth, nil
-		}
+		agents = append(agents, memberAgent{observe.AgentOf(p.cluster, pod, p.secrets[pki.OperatorTLS], config), name})
 	}
-	return "", etcd.AuthVersion{}, errNoMember
+	return agents, nil
 }
 
 // connect prepares the first request of a pass to etcd. It confirms the EtcdCluster with the API server, and reads the version
@@ -133,11 +153,7 @@ func (p *pass) readVersion(ctx context.Context) error {
 }
 
 func (p *pass) buildSpec(users []*v1alpha1.EtcdUser) clusterSpec {
-	c := p.cluster
-	usernames := map[string]bool{}
-	for _, u := range users {
-		usernames[u.Username()] = true
-	}
+	c, usernames := p.cluster, listUsernames(users)
 	if !c.Spec.Auth.IsManaged() {
 		return clusterSpec{revokeOnly: true, usernames: usernames}
 	}
@@ -197,7 +213,7 @@ func (p *pass) syncCluster(ctx context.Context, spec clusterSpec) (err error) {
 	if err := p.apply(ctx, changes); err != nil {
 		return err
 	}
-	maps.DeleteFunc(p.memory.limitsRoles, func(user, _ string) bool { return !spec.usernames[user] })
+	maps.DeleteFunc(p.memory.limitsRoles, func(user string, _ []string) bool { return !spec.usernames[user] })
 	if err := p.deleteUnusedLimitsRoles(ctx); err != nil {
 		return err
 	}
@@ -215,7 +231,8 @@ func (p *pass) confirmRemovals(ctx context.Context, changes []etcd.AuthChange) e
 	for _, c := range changes {
 		disables = disables || c.Op == etcd.AuthDisable
 		if c.Op == etcd.UserDelete || c.Op == etcd.RoleDelete {
-			removed[c.User], removed[c.Role] = true, true
+			owner, _ := userOfRole(c.Role)
+			removed[c.User], removed[owner] = true, true
 		}
 	}
 	if len(removed) == 0 && !disables {
@@ -225,8 +242,10 @@ func (p *pass) confirmRemovals(ctx context.Context, changes []etcd.AuthChange) e
 	if err := p.Observer.Live.List(ctx, live, client.InNamespace(p.cluster.Namespace), objectcache.OfCluster(p.cluster.Name)); err != nil {
 		return fmt.Errorf("list EtcdUsers: %w", err)
 	}
-	if slices.ContainsFunc(Select(live, p.cluster.Name), func(u *v1alpha1.EtcdUser) bool { return disables || removed[u.Username()] }) {
-		return errStaleCache
+	for name, isActive := range listUsernames(Select(live, p.cluster.Name)) {
+		if disables || isActive && removed[name] {
+			return errStaleCache
+		}
 	}
 	return nil
 }
@@ -241,8 +260,8 @@ func Select(list *v1alpha1.EtcdUserList, cluster string) (users []*v1alpha1.Etcd
 	return users
 }
 
-// syncAccount carries out planUser, unless that was done in this round.
-func (p *pass) syncAccount(ctx context.Context, u *v1alpha1.EtcdUser, m *userMemory) (err error) {
+// syncAccount carries out planUser, unless that was done in this round. syncCluster has removed a suspended user.
+func (p *pass) syncAccount(ctx context.Context, u *v1alpha1.EtcdUser, m *userMemory) error {
 	input, name := userInput{u.Generation, m.secret.credentials}, u.Username()
 	if m.applied == input && m.round == p.memory.round {
 		return nil
@@ -250,39 +269,63 @@ func (p *pass) syncAccount(ctx context.Context, u *v1alpha1.EtcdUser, m *userMem
 	if err := p.connect(ctx); err != nil {
 		return err
 	}
-	have := account{hasUser: slices.Contains(p.store.users, name), hasRole: slices.Contains(p.store.roles, name)}
-	if have.roles, err = p.readRoles(ctx, name); err != nil {
+
+	m.isForeign = slices.Contains(p.store.users, name) && !p.store.isManaged(name)
+	if m.isForeign || u.Spec.Suspend {
+		m.applied, m.round = input, p.memory.round
+		return nil
+	}
+
+	have, err := p.readAccount(ctx, u, input.password)
+	if err != nil {
 		return err
-	}
-	if have.hasRole {
-		if have.permissions, err = p.etcd.PermissionsOf(ctx, name); err != nil {
-			return err
-		}
-	}
-	limitsRole := limitsRoleOf(u)
-	if have.hasLimitsRole = slices.Contains(p.store.roles, limitsRole); have.hasLimitsRole {
-		if have.limitsPermissions, err = p.etcd.PermissionsOf(ctx, limitsRole); err != nil {
-			return err
-		}
-	}
-	if have.hasUser && input.password != "" {
-		accepted, err := p.etcd.HasPassword(ctx, name, input.password)
-		if err != nil {
-			return err
-		}
-		have.wrongPassword = !accepted
 	}
 	m.applied = userInput{}
 	delete(p.memory.limitsRoles, name)
 	if err := p.apply(ctx, planUser(u, input.credentials, have)); err != nil {
 		return err
 	}
-	p.memory.limitsRoles[name] = limitsRole
+	p.memory.limitsRoles[name] = limitsRolesOf(u)
 	if err := p.deleteUnusedLimitsRoles(ctx); err != nil {
 		return err
 	}
 	m.applied, m.round = input, p.memory.round
 	return nil
+}
+
+// readAccount reads what etcd has for an EtcdUser. It checks password, unless that is empty.
+func (p *pass) readAccount(ctx context.Context, u *v1alpha1.EtcdUser, password string) (have account, err error) {
+	name := u.Username()
+	have = account{
+		hasUser: slices.Contains(p.store.users, name), hasRole: slices.Contains(p.store.roles, roleOf(u)),
+		unconfirmedPassword: hasUnconfirmedPassword(u, p.memory.clusterID), limitsRoles: map[string][]etcd.Permission{},
+	}
+	if have.roles, err = p.readRoles(ctx, name); err != nil {
+		return account{}, err
+	}
+	if have.hasRole {
+		if have.permissions, err = p.etcd.PermissionsOf(ctx, roleOf(u)); err != nil {
+			return account{}, err
+		}
+	}
+
+	for _, role := range limitsRolesOf(u) {
+		if !slices.Contains(p.store.roles, role) {
+			continue
+		}
+		if have.limitsRoles[role], err = p.etcd.PermissionsOf(ctx, role); err != nil {
+			return account{}, err
+		}
+	}
+
+	if have.hasUser && password != "" {
+		isAccepted, err := p.etcd.HasPassword(ctx, name, password)
+		if err != nil {
+			return account{}, err
+		}
+		have.wrongPassword = !isAccepted
+	}
+	return have, nil
 }
 
 func (p *pass) readRoles(ctx context.Context, user string) ([]string, error) {

@@ -27,12 +27,16 @@ const (
 	secretInterval = 5*time.Minute - pollInterval
 	// secretRetryInterval applies to a Secret with a problem.
 	secretRetryInterval = 15 * time.Second
+	// A declared password is read in each poll, unless the users are so many that they are less than declaredPasswordSpacing apart.
+	declaredPasswordSpacing = 500 * time.Millisecond
 )
 
 // secretMemory is the result of the last check of a Secret.
 type secretMemory struct {
 	credentials
 	problem Outcome
+	// passwordDifference is declaredPassword.difference.
+	passwordDifference string
 	// caHash identifies the CAs that the Secret has. It is empty if a write failed.
 	caHash string
 	// inputs is a hash of the objects that the Secret depends on.
@@ -59,10 +63,15 @@ func (p *pass) scheduleSpotCheck() {
 
 // syncSecret carries out planSecret, if the Secret is due or one of its inputs has changed.
 func (p *pass) syncSecret(ctx context.Context, u *v1alpha1.EtcdUser, m *secretMemory) error {
-	now, inputs := p.Observer.Now(), sha256.Sum256(fmt.Appendln(nil, p.caHash, p.cluster.Generation, u.Generation, u.Annotations))
+	now, inputs := p.Observer.Now(), sha256.Sum256(fmt.Appendln(nil, p.caHash, p.cluster.Generation, u.UID, u.Generation, u.Annotations))
 	if m.inputs == inputs && now.Before(m.dueAt) {
 		return nil
 	}
+	declared, err := p.readDeclaredPassword(ctx, u)
+	if err != nil {
+		return err
+	}
+
 	live := &corev1.Secret{}
 	if err := p.Observer.Live.Get(ctx, client.ObjectKey{Namespace: u.Namespace, Name: u.SecretName()}, live); apierrors.IsNotFound(err) {
 		live = nil
@@ -80,14 +89,30 @@ func (p *pass) syncSecret(ctx context.Context, u *v1alpha1.EtcdUser, m *secretMe
 	if apierrors.IsConflict(err) {
 		return errStaleCache
 	}
-	*m = secretMemory{credentials: credentialsIn(u, live), problem: problem, inputs: inputs, dueAt: now.Add(secretInterval)}
+
+	if declared.problem.Reason != "" {
+		problem = declared.problem
+	}
+	*m = secretMemory{
+		credentials: credentialsIn(u, live, declared.password), problem: problem, passwordDifference: declared.difference,
+		inputs: inputs, dueAt: now.Add(p.chooseSecretInterval(u, problem)),
+	}
 	if err == nil { // A rotation is what repairs a lost CA, so NoClientCA must not delay it.
 		m.caHash = p.caHash
 	}
-	if problem.Stalled && problem.Reason != reason.SecretMetadataNotAllowed { // Only a change of the inputs ends that refusal.
-		m.dueAt = now.Add(secretRetryInterval)
-	}
 	return nil
+}
+
+// chooseSecretInterval returns the time until the Secrets of a user are read again.
+func (p *pass) chooseSecretInterval(u *v1alpha1.EtcdUser, problem Outcome) time.Duration {
+	switch {
+	case u.Spec.PasswordFrom != nil: // Its applications may get a new password at any time.
+		return max(pollInterval/2, time.Duration(len(p.memory.users))*declaredPasswordSpacing)
+	case problem.Stalled && problem.Reason != reason.SecretMetadataNotAllowed: // Only a change of the inputs ends that refusal.
+		return secretRetryInterval
+	default:
+		return secretInterval
+	}
 }
 
 func describeRejectedSecret(u *v1alpha1.EtcdUser, err error) Outcome {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/access"
 	"github.com/quorate/quorate/internal/lib/advice"
 	"github.com/quorate/quorate/internal/lib/bounds"
@@ -44,7 +43,7 @@ func (p *pass) scanRootUsers(ctx context.Context, spec clusterSpec) error {
 	}
 	deadline := p.Observer.Now().Add(passDuration)
 	for _, name := range slices.Sorted(slices.Values(p.store.users)) {
-		if name <= scan.after || name == etcd.Root || name == spec.shared || v1alpha1.IsManagedUsername(name) {
+		if name <= scan.after || name == etcd.Root || name == spec.shared || p.store.isManaged(name) {
 			continue
 		}
 		switch roles, err := p.etcd.RolesOf(ctx, name); {

@@ -17,6 +17,16 @@ type EtcdUserSpecApplyConfiguration struct {
 	// the certificate names the user. Password: it also has username and password, and the certificate
 	// has no common name. JSON clients, such as Patroni and APISIX, need Password. Default: Certificate. Immutable.
 	Credentials *apiv1alpha1.Credentials `json:"credentials,omitempty"`
+	// The name with which the application logs in. It stays the same if the EtcdUser is created
+	// again. It needs `credentials: Password`, and cannot be root, CLUSTER-client or a user that
+	// Quorate did not create. At most 50 letters, digits and . _ @ -. Default: quorate-NAME-UID.
+	Username *string `json:"username,omitempty"`
+	// A Secret of your own with the password, for example from a secret manager. The password is not
+	// copied into the user's Secret. It needs `credentials: Password`. Default: a random password.
+	PasswordFrom *PasswordSourceApplyConfiguration `json:"passwordFrom,omitempty"`
+	// Whether the user is locked out. Its requests fail and its watches end. Its keys stay, except
+	// those whose leases expire. Its credentials work again once this is false. Default: false.
+	Suspend *bool `json:"suspend,omitempty"`
 	// How long the user's certificate is valid, such as 1825d; between 1h and 87600h, and never
 	// longer than its CA. Use a long one for an application that reads its certificate only at
 	// startup. Deleting the EtcdUser revokes it. Changing this field issues a new certificate, and
@@ -28,8 +38,8 @@ type EtcdUserSpecApplyConfiguration struct {
 	// Whether the user has etcd's role root: all keys, compaction, snapshots, members and users.
 	// Default: false.
 	Admin *bool `json:"admin,omitempty"`
-	// Limits on the load that the user puts on each member. A request over a limit waits for up to
-	// one second, or fails with ResourceExhausted. Changes apply without a restart. Default: no limits.
+	// Limits on the user's load and space. A request over a rate waits for up to one second. A request
+	// that is refused fails with ResourceExhausted. Changes apply without a restart. Default: no limits.
 	Limits *UserLimitsApplyConfiguration `json:"limits,omitempty"`
 	// Labels and annotations to add to the user's Secret, for example for a tool that copies it to
 	// other namespaces. Keys with a prefix, such as example.com/copy-to, must be listed in
@@ -57,6 +67,30 @@ func (b *EtcdUserSpecApplyConfiguration) WithClusterName(value string) *EtcdUser
 // If called multiple times, the Credentials field is set to the value of the last call.
 func (b *EtcdUserSpecApplyConfiguration) WithCredentials(value apiv1alpha1.Credentials) *EtcdUserSpecApplyConfiguration {
 	b.Credentials = &value
+	return b
+}
+
+// WithUsername sets the Username field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Username field is set to the value of the last call.
+func (b *EtcdUserSpecApplyConfiguration) WithUsername(value string) *EtcdUserSpecApplyConfiguration {
+	b.Username = &value
+	return b
+}
+
+// WithPasswordFrom sets the PasswordFrom field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the PasswordFrom field is set to the value of the last call.
+func (b *EtcdUserSpecApplyConfiguration) WithPasswordFrom(value *PasswordSourceApplyConfiguration) *EtcdUserSpecApplyConfiguration {
+	b.PasswordFrom = value
+	return b
+}
+
+// WithSuspend sets the Suspend field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Suspend field is set to the value of the last call.
+func (b *EtcdUserSpecApplyConfiguration) WithSuspend(value bool) *EtcdUserSpecApplyConfiguration {
+	b.Suspend = &value
 	return b
 }
 

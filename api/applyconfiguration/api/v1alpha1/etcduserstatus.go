@@ -14,11 +14,13 @@ type EtcdUserStatusApplyConfiguration struct {
 	// The generation that the operator last observed. It is -1 until the operator first sees
 	// the object, so that tools that wait for it do not report it as finished.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
-	// Name of the user and of its role in etcd. Set once the user has been ready.
+	// Name of the user in etcd. Set once its credentials have worked.
 	Username *string `json:"username,omitempty"`
-	// Name of the Secret with the credentials. Set once the user has been ready.
+	// Name of the Secret with the credentials. Set once they have worked.
 	SecretName *string `json:"secretName,omitempty"`
-	// The user's conditions: Ready, and Stalled while you have to act.
+	// ID of the etcd cluster in which the password last worked. A restore changes that ID.
+	ClusterID *string `json:"clusterID,omitempty"`
+	// The user's conditions: Ready, SpaceLow with a space limit, and Stalled while you have to act.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// Cause and advice of each condition that has advice. Conditions with the same message share one entry.
 	Diagnoses []DiagnosisApplyConfiguration `json:"diagnoses,omitempty"`
@@ -51,6 +53,14 @@ func (b *EtcdUserStatusApplyConfiguration) WithUsername(value string) *EtcdUserS
 // If called multiple times, the SecretName field is set to the value of the last call.
 func (b *EtcdUserStatusApplyConfiguration) WithSecretName(value string) *EtcdUserStatusApplyConfiguration {
 	b.SecretName = &value
+	return b
+}
+
+// WithClusterID sets the ClusterID field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ClusterID field is set to the value of the last call.
+func (b *EtcdUserStatusApplyConfiguration) WithClusterID(value string) *EtcdUserStatusApplyConfiguration {
+	b.ClusterID = &value
 	return b
 }
 

@@ -9,7 +9,7 @@ import (
 // UserLimitsApplyConfiguration represents a declarative configuration of the UserLimits type for use
 // with apply.
 //
-// UserLimits bounds the load of one user. Each member counts separately, and allows a burst of one second's amount.
+// UserLimits bounds the load and the space of one user. Each member counts the rates separately, and allows a burst of one second's amount.
 type UserLimitsApplyConfiguration struct {
 	// Requests per second on each member; between 1 and 1000000. Lease renewals are never limited.
 	// Default: no limit.
@@ -17,6 +17,14 @@ type UserLimitsApplyConfiguration struct {
 	// Bytes of write requests per second on each member, such as 1Mi; between 1Ki and 1Gi. A single
 	// larger write passes, and counts against the following seconds. Default: no limit.
 	WrittenBytesPerSecond *resource.Quantity `json:"writtenBytesPerSecond,omitempty"`
+	// Bytes of keys and values per second that each member sends to the user, such as 10Mi; between
+	// 1Ki and 1Gi. A single larger response is sent, and counts against the following seconds. The
+	// events of a watch wait instead of failing. Default: no limit.
+	ReadBytesPerSecond *resource.Quantity `json:"readBytesPerSecond,omitempty"`
+	// Size of the live keys and values below the prefixes that the user may write, such as 100Mi;
+	// between 1Ki and 128Gi. It applies to the whole cluster, and history does not count. Above it,
+	// the user's writes fail if they would add to that size. Default: no limit.
+	Space *resource.Quantity `json:"space,omitempty"`
 }
 
 // UserLimitsApplyConfiguration constructs a declarative configuration of the UserLimits type for use with
@@ -38,5 +46,21 @@ func (b *UserLimitsApplyConfiguration) WithRequestsPerSecond(value int32) *UserL
 // If called multiple times, the WrittenBytesPerSecond field is set to the value of the last call.
 func (b *UserLimitsApplyConfiguration) WithWrittenBytesPerSecond(value resource.Quantity) *UserLimitsApplyConfiguration {
 	b.WrittenBytesPerSecond = &value
+	return b
+}
+
+// WithReadBytesPerSecond sets the ReadBytesPerSecond field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ReadBytesPerSecond field is set to the value of the last call.
+func (b *UserLimitsApplyConfiguration) WithReadBytesPerSecond(value resource.Quantity) *UserLimitsApplyConfiguration {
+	b.ReadBytesPerSecond = &value
+	return b
+}
+
+// WithSpace sets the Space field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Space field is set to the value of the last call.
+func (b *UserLimitsApplyConfiguration) WithSpace(value resource.Quantity) *UserLimitsApplyConfiguration {
+	b.Space = &value
 	return b
 }

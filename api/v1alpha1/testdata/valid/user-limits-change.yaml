@@ -14,7 +14,7 @@ metadata:
 spec:
   clusterName: demo
   admin: true
-  limits: {requestsPerSecond: 1000000, writtenBytesPerSecond: 1Gi}
+  limits: {requestsPerSecond: 1000000, writtenBytesPerSecond: 1Gi, readBytesPerSecond: 1Gi, space: 128Gi}
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdUser

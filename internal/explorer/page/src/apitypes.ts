@@ -269,10 +269,13 @@ export interface MemberLoad {
   };
 }
 export interface HealthUserLoad {
+  seconds: number;
   requests: number;
+  readBytes: number;
   writtenBytes: number;
   watches: number;
   refusals: number;
+  countsReads?: boolean;
 }
 export interface Move {
   key: string;
@@ -415,6 +418,8 @@ export interface KeyPermission {
 export interface UserLimits {
   requestsPerSecond?: number;
   writtenBytesPerSecond?: number;
+  readBytesPerSecond?: number;
+  spaceBytes?: number;
 }
 export interface WALPage {
   clusterID: string;

@@ -41,18 +41,25 @@ testFolders(assertEqual);
 
 // A restart gives no negative rate, and a member that returns does not add its whole counter.
 {
+  const loadOf = (count: number) => ({
+    seconds: count / 4,
+    requests: count,
+    readBytes: 5 * count,
+    writtenBytes: 10 * count,
+  });
   const sampleAt = (second: number, counts: Record<string, number>) => ({
     time: new Date(second * 1000).toISOString(),
     members: Object.entries(counts).map(([name, count]) => ({
       name,
-      users: count ? { app: { requests: count, writtenBytes: 10 * count, watches: 1, refusals: 2 } } : undefined,
+      users: count ? { app: { ...loadOf(count), watches: 1, refusals: 2, countsReads: name === 'steady' } } : undefined,
     })),
   });
-  const { users, missing } = sumLoad([
+  const { users, missing, outdated } = sumLoad([
     sampleAt(0, { steady: 100, restarted: 500, stopped: 7, returned: 0 }),
     sampleAt(2, { steady: 120, restarted: 4, stopped: 0, returned: 9000 }),
   ]);
-  assertEqual('the load', users.get('app'), { requests: 12, writtenBytes: 120, watches: 2, refusals: 4 });
+  assertEqual('the load', users.get('app'), { ...loadOf(12), watches: 2, refusals: 4 });
+  assertEqual('the outdated members', outdated, ['restarted']);
   assertEqual('the missing members', missing, ['stopped', 'returned']);
 }
 

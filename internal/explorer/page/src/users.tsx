@@ -2,21 +2,13 @@
 
 import { useEffect, useState } from 'preact/hooks';
 import { type ApiError, streamLines, type Target, targetPath, toApiError } from './api';
-import type {
-  AuthState,
-  AuthUser,
-  KeyPermission,
-  LoadSample,
-  UserLimits,
-  HealthUserLoad as UserLoad,
-  UsersLine,
-} from './apitypes';
+import type { AuthState, AuthUser, KeyPermission, LoadSample, UserLimits, UsersLine } from './apitypes';
 import { formatNumber } from './charts';
 import { ErrorPanel, formatCount, formatSize, Loading, Message } from './components';
 import { formatKey, fromBase64, parentFolder } from './keys';
 import { poll } from './monitor';
 import { href } from './route';
-import { noLoad, sumLoad } from './userload';
+import { noLoad, sumLoad, type UserLoad } from './userload';
 
 // An unlisted row is a name that causes load, but is not in the list of users.
 type Row = AuthUser & { isUnlisted?: boolean };
@@ -46,7 +38,9 @@ const loadPauseMs = 2000;
 const rateWindowMs = 10_000;
 
 const loadColumns: { field: keyof UserLoad; title: string; format: (value: number) => string }[] = [
+  { field: 'seconds', title: 'Time', format: (value) => `${formatNumber(value * 1000)} ms/s` },
   { field: 'requests', title: 'Requests', format: (value) => `${formatNumber(value)}/s` },
+  { field: 'readBytes', title: 'Read', format: (value) => `${formatSize(value)}/s` },
   { field: 'writtenBytes', title: 'Written', format: (value) => `${formatSize(value)}/s` },
   { field: 'watches', title: 'Watches', format: (value) => value.toLocaleString('en') },
   { field: 'refusals', title: 'Refusals', format: (value) => value.toLocaleString('en') },
@@ -76,13 +70,28 @@ function LoadWarning({ load }: { load: ReturnType<typeof useLoad> }) {
         The load cannot be read. <Message text={load.failure.message} />
       </p>
     );
+  if (load.outdated.length)
+    return (
+      <p class="note">
+        These members need an update: {load.outdated.join(', ')}. They count neither time nor reads, and limits on reads
+        and space are not in force there.
+      </p>
+    );
   if (!load.users.size || !load.missing.length) return null;
   return <p class="note">The load is incomplete: there are no figures from {load.missing.join(', ')}.</p>;
 }
 
-function describeLimits({ requestsPerSecond: requests, writtenBytesPerSecond: bytes }: UserLimits) {
-  const limits = [requests && formatCount(requests, 'request'), bytes && `${formatSize(bytes)} of writes`];
-  return `${limits.filter(Boolean).join(' and ')} per second on each member`;
+function describeLimits({ requestsPerSecond, readBytesPerSecond, writtenBytesPerSecond, spaceBytes }: UserLimits) {
+  const rates = [
+    requestsPerSecond && formatCount(requestsPerSecond, 'request'),
+    readBytesPerSecond && `${formatSize(readBytesPerSecond)} of reads`,
+    writtenBytesPerSecond && `${formatSize(writtenBytesPerSecond)} of writes`,
+  ].filter(Boolean);
+  const limits = [
+    rates.length && `${rates.join(' and ')} per second on each member`,
+    spaceBytes && `${formatSize(spaceBytes)} of space`,
+  ];
+  return limits.filter(Boolean).join('; ');
 }
 
 export function UsersScreen({ target }: { target: Target }) {

@@ -2,12 +2,15 @@ package authn
 
 import (
 	"encoding/binary"
+	"iter"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 
 	"go.etcd.io/etcd/api/v3/authpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -23,6 +26,8 @@ type Account struct {
 	password     passwordID
 	noPassword   bool // the user was created so that it can never log in
 	Limits       etcd.UserLimits
+	// WritablePrefixes has the prefixes that count for Limits.SpaceBytes, if that is set. None begins with another.
+	WritablePrefixes []string
 }
 
 // Accounts holds all users at one auth revision. It is immutable.
@@ -35,6 +40,17 @@ type Accounts struct {
 func (all *Accounts) Has(name string) bool {
 	_, exists := all.byName[name]
 	return exists
+}
+
+// WithSpaceLimit returns the users that have a space limit, by name.
+func (all *Accounts) WithSpaceLimit() iter.Seq2[string, Account] {
+	return func(yield func(string, Account) bool) {
+		for name, account := range all.byName {
+			if account.Limits.SpaceBytes > 0 && !yield(name, account) {
+				return
+			}
+		}
+	}
 }
 
 // accountCache lets requests find their user without a lock of the database.
@@ -72,17 +88,63 @@ func (a *Authenticator) readAccounts(db etcdline.Backend) (_ *Accounts, err erro
 	if _, values := tx.UnsafeRange(etcdline.AuthBucket, []byte("authRevision"), nil, 0); len(values) == 1 {
 		all.revision = binary.BigEndian.Uint64(values[0])
 	}
-	return all, tx.UnsafeForEach(etcdline.UsersBucket, func(name, value []byte) error {
-		user := &authpb.User{}
-		if err := etcdrpc.Unmarshal(value, user); err != nil {
+
+	readRole := func(name string) []byte {
+		_, values := tx.UnsafeRange(etcdline.RolesBucket, []byte(name), nil, 0)
+		return slices.Concat(values...)
+	}
+	return all, tx.UnsafeForEach(etcdline.UsersBucket, func(name, value []byte) (err error) {
+		if all.byName[string(name)], err = decodeAccount(value, readRole); err != nil {
 			return status.Errorf(codes.Internal, "etcdserver: cannot read the users: %v", err)
-		}
-		all.byName[string(name)] = Account{
-			IsRoot: slices.Contains(user.Roles, etcd.Root), Limits: etcd.LimitsOf(user.Roles),
-			passwordHash: string(user.Password), password: newPasswordID(user.Password), noPassword: user.Options != nil && user.Options.NoPassword,
 		}
 		return nil
 	})
+}
+
+// decodeAccount decodes a user. readRole returns an encoded role, which is empty if it does not exist.
+func decodeAccount(encoded []byte, readRole func(name string) []byte) (account Account, err error) {
+	user := &authpb.User{}
+	if err := etcdrpc.Unmarshal(encoded, user); err != nil {
+		return Account{}, err
+	}
+
+	account = Account{
+		IsRoot: slices.Contains(user.Roles, etcd.Root), Limits: etcd.LimitsOf(user.Roles),
+		passwordHash: string(user.Password), password: newPasswordID(user.Password), noPassword: user.Options != nil && user.Options.NoPassword,
+	}
+	if account.Limits.SpaceBytes > 0 {
+		account.WritablePrefixes, err = findWritablePrefixes(user.Roles, readRole)
+	}
+	return account, err
+}
+
+// findWritablePrefixes returns the outermost prefixes that the roles may write. It skips other ranges, which no EtcdUser has.
+func findWritablePrefixes(roles []string, readRole func(name string) []byte) ([]string, error) {
+	if slices.Contains(roles, etcd.Root) {
+		return []string{""}, nil
+	}
+
+	var prefixes []string
+	for _, name := range roles {
+		role := &authpb.Role{}
+		if err := etcdrpc.Unmarshal(readRole(name), role); err != nil {
+			return nil, err
+		}
+		for _, p := range role.KeyPermission {
+			if p.PermType != clientv3.PermRead && string(p.RangeEnd) == clientv3.GetPrefixRangeEnd(string(p.Key)) {
+				prefixes = append(prefixes, string(p.Key))
+			}
+		}
+	}
+
+	slices.Sort(prefixes)
+	var outermost []string
+	for _, prefix := range prefixes {
+		if len(outermost) == 0 || !strings.HasPrefix(prefix, outermost[len(outermost)-1]) {
+			outermost = append(outermost, prefix)
+		}
+	}
+	return outermost, nil
 }
 
 var errDatabaseClosed = status.Error(codes.Unavailable, "etcdserver: the member is closing or replacing its database")

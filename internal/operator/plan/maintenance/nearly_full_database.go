@@ -57,5 +57,8 @@ func adviseMoreRoom(c *state.Cluster, u state.DatabaseUsage) (m message.Message)
 	if !c.CompactWhenNeeded && hasManyKeys {
 		m = m.Note("Deleted keys free their space only after a compaction, which spec.maintenance.compaction.policy leaves to you")
 	}
-	return m.Advise(advice.ShowUsage, advice.DeleteKeys.If(hasManyKeys || c.CompactWhenNeeded))
+
+	m = m.Advise(advice.ShowUsage, advice.DeleteKeys.If(hasManyKeys || c.CompactWhenNeeded))
+	m.Advice[0] = m.Advice[0].After(advice.ShowWriters) // A writer that is not stopped would fill any room again.
+	return m
 }
