@@ -82,7 +82,7 @@ func TestCostOfUser(t *testing.T) {
 	}
 
 	isEntry := func(line string) bool {
-		return strings.Contains(line, filter.SlowRequestMessage) && strings.Contains(line, `"user":"costly"`) && strings.Contains(line, `"prefix":"/costly/"`)
+		return strings.Contains(line, filter.SlowRequestMessage) && strings.Contains(line, `"user":"costly"`) && strings.Contains(line, `"read-bytes":10249`)
 	}
 	if !slices.ContainsFunc(strings.Split(m.logs.String(), "\n"), isEntry) {
 		t.Error("the log has no entry with the user")

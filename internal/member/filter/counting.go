@@ -14,9 +14,8 @@ import (
 )
 
 // SlowRequestMessage is logged for a read or a write of keys that etcd finds slow. etcd's own entries do not name the user.
+// This one has no key, because more people can read a log.
 const SlowRequestMessage = "a request was slow"
-
-const maxLoggedPrefixBytes = 200
 
 var readDuration, writeDuration = requestDuration.WithLabelValues("read"), requestDuration.WithLabelValues("write")
 
@@ -75,11 +74,9 @@ func (f *Filter) observeDuration(r *request, duration time.Duration) {
 	}
 
 	if duration > f.etcd.Cfg.WarningApplyDuration {
-		prefix := findPrefix(r.message)
 		f.etcd.Logger().Warn(SlowRequestMessage,
 			zap.String("user", r.load.label), zap.Stringer("address", r.client().Address), zap.String("method", r.method),
-			zap.ByteString("prefix", prefix[:min(len(prefix), maxLoggedPrefixBytes)]), zap.Duration("took", duration),
-			zap.Int64("read-bytes", int64(r.cost.ReadBytes)), zap.Int64("written-bytes", r.proposal.bytes))
+			zap.Duration("took", duration), zap.Int64("read-bytes", int64(r.cost.ReadBytes)), zap.Int64("written-bytes", r.proposal.bytes))
 	}
 }
 

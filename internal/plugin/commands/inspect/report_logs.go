@@ -12,7 +12,7 @@ import (
 // etcd logs keys and values in many fields, and each release may add one. So a report keeps only the text that is known to have none.
 var (
 	// safeFields matches the names of fields about members, files, versions and the program itself.
-	safeFields = regexp.MustCompile(`^(level|ts|time|caller|logger|stack|stacktrace|operation|response type|grpc\.method|grpc\.service|alarm|` +
+	safeFields = regexp.MustCompile(`^(level|ts|time|caller|logger|stack|stacktrace|operation|method|response type|grpc\.method|grpc\.service|alarm|` +
 		`name|member|cluster|timeline|fence|grant|from|to|leadershipTo|remote|user|user-name|role-name|contents|log|database|etcd|status|store|` +
 		`location|path|dir|size|address|initial-cluster(-state)?|entry-type|message-type|` +
 		`stream-(reader-|writer-)?type|raft-conf-change|server-name|auto-compaction-mode|git-sha|go-os|go-arch)$|` +
