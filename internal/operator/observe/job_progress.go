@@ -43,15 +43,17 @@ func (o *Observer) ReadJobProgress(ctx context.Context, namespace string, jobs .
 		return backupformat.Progress{}
 	}
 
-	for _, job := range jobs {
-		pods := &corev1.PodList{}
-		_ = o.Cached.List(ctx, pods, client.InNamespace(namespace), client.MatchingLabels{batchv1.JobNameLabel: job})
+	for _, name := range jobs {
+		job := &batchv1.Job{}
+		if o.Cached.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, job) != nil {
+			continue
+		}
 
-		for i := range pods.Items {
-			pod := &pods.Items[i]
-			container := podstatus.Container(pod, pod.Annotations[podstatus.DefaultContainerAnnotation])
+		pods, _ := o.ListJobPods(ctx, job)
+		for _, pod := range pods {
+			container := podstatus.Container(pod.Pod, pod.Annotations[podstatus.DefaultContainerAnnotation])
 			if running := container.State.Running; running != nil && o.Now().Sub(running.StartedAt.Time) >= jobProgressInterval {
-				return o.JobLogs.read(ctx, pod, container.Name)
+				return o.JobLogs.read(ctx, pod.Pod, container.Name)
 			}
 		}
 	}

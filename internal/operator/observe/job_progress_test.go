@@ -17,7 +17,8 @@ import (
 	"github.com/quorate/quorate/internal/lib/podstatus"
 )
 
-// TestReadJobProgress verifies that the last report counts, and that the log is not read for each reconcile, or for a pod that has just started.
+// TestReadJobProgress verifies that the last report counts, and that the log is not read for each reconcile, for a pod that has just
+// started, or for one that only has the Job's label.
 func TestReadJobProgress(t *testing.T) {
 	var requests atomic.Int64
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -37,7 +38,9 @@ func TestReadJobProgress(t *testing.T) {
 			Name: "save", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(now.Add(-age))}},
 		}}}}
 		pod.Annotations = map[string]string{podstatus.DefaultContainerAnnotation: "save"}
-		o := newTestObserver(nil, pod)
+		foreign := pod.DeepCopy()
+		foreign.Name, foreign.UID, foreign.OwnerReferences = "0-foreign", "foreign", nil
+		o := newTestObserver(nil, job.DeepCopy(), foreign, pod)
 		o.JobLogs = NewJobLogs(corev1client.NewForConfigOrDie(&rest.Config{Host: server.URL}))
 
 		for range 3 {
