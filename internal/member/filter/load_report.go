@@ -6,8 +6,6 @@ import (
 	"slices"
 	"time"
 
-	clientv3 "go.etcd.io/etcd/client/v3"
-
 	"github.com/quorate/quorate/internal/lib/load"
 	"github.com/quorate/quorate/internal/member/filter/activity"
 	"github.com/quorate/quorate/internal/member/filter/etcdrpc"
@@ -23,7 +21,7 @@ func (f *Filter) ReadLoad(ctx context.Context) (load.Report, error) {
 
 	mayKnow := func(user string) bool { return c.IsRoot || user == c.Name }
 	mayRead := func(prefix []byte) bool {
-		return c.IsRoot || f.Auth.RequireRead(c.Name, etcdrpc.KeyRange{Key: prefix, End: []byte(clientv3.GetPrefixRangeEnd(string(prefix)))}) == nil
+		return c.IsRoot || f.Auth.RequireRead(c.Name, etcdrpc.PrefixRange(prefix)) == nil
 	}
 	report := f.activity.Report(time.Now(), f.visitWatches, activity.Viewer{SeesAddressesOf: mayKnow, MayRead: mayRead})
 

@@ -38,15 +38,12 @@ var (
 	})
 )
 
-// userMetrics are those with the label user.
-var userMetrics = []*prometheus.MetricVec{
-	requestsTotal.MetricVec, writtenBytesTotal.MetricVec, readBytesTotal.MetricVec, requestSecondsTotal.MetricVec, grantedLeasesTotal.MetricVec,
-	blockingSecondsTotal.MetricVec, openWatches.MetricVec, refusalsTotal.MetricVec,
-}
+// userCounters are those whose only label is user.
+var userCounters = []*prometheus.CounterVec{requestsTotal, writtenBytesTotal, readBytesTotal, requestSecondsTotal, grantedLeasesTotal, blockingSecondsTotal}
 
 func init() {
-	prometheus.MustRegister(
-		requestsTotal, writtenBytesTotal, readBytesTotal, requestSecondsTotal, grantedLeasesTotal, blockingSecondsTotal, openWatches, refusalsTotal,
-		requestDuration, continuedPages,
-	)
+	prometheus.MustRegister(openWatches, refusalsTotal, requestDuration, continuedPages)
+	for _, counter := range userCounters {
+		prometheus.MustRegister(counter)
+	}
 }

@@ -132,7 +132,10 @@ func (f *Filter) growsSpace(r *request) bool {
 	}
 	for _, deletion := range deletions {
 		keys := &pb.RangeRequest{Key: deletion.GetKey(), RangeEnd: deletion.GetRangeEnd(), Limit: maxCreditedKeys}
-		for size := range etcdline.RangeSizes(r.ctx, f.etcd, keys, creditedKeysAtOnce, maxCreditedKeys+1) {
+		for size, err := range etcdline.RangeSizes(r.ctx, f.etcd, keys, creditedKeysAtOnce, maxCreditedKeys+1) {
+			if err != nil { // The remaining keys make no room.
+				break
+			}
 			if growth -= int64(size); growth <= 0 {
 				return false
 			}

@@ -97,8 +97,12 @@ func (t *loadTable) retain(isUser func(name string) bool) {
 		if delete(t.byName, name); load.label == otherLabel {
 			continue
 		}
-		for _, metric := range userMetrics {
-			metric.DeletePartialMatch(prometheus.Labels{"user": name})
+		for _, counter := range userCounters {
+			counter.DeleteLabelValues(name)
+		}
+		openWatches.DeleteLabelValues(name)
+		for _, c := range checks {
+			refusalsTotal.DeleteLabelValues(name, c.name)
 		}
 	}
 }

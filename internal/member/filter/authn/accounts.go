@@ -1,6 +1,7 @@
 package authn
 
 import (
+	"bytes"
 	"encoding/binary"
 	"iter"
 	"slices"
@@ -10,7 +11,6 @@ import (
 
 	"go.etcd.io/etcd/api/v3/authpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
-	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -124,6 +124,7 @@ func findWritablePrefixes(roles []string, readRole func(name string) []byte) ([]
 		return []string{""}, nil
 	}
 
+	const readOnly = 0 // The name of this constant in package authpb differs between releases.
 	var prefixes []string
 	for _, name := range roles {
 		role := &authpb.Role{}
@@ -131,7 +132,7 @@ func findWritablePrefixes(roles []string, readRole func(name string) []byte) ([]
 			return nil, err
 		}
 		for _, p := range role.KeyPermission {
-			if p.PermType != clientv3.PermRead && string(p.RangeEnd) == clientv3.GetPrefixRangeEnd(string(p.Key)) {
+			if p.PermType != readOnly && bytes.Equal(p.RangeEnd, etcdrpc.PrefixRange(p.Key).End) {
 				prefixes = append(prefixes, string(p.Key))
 			}
 		}
