@@ -20,8 +20,12 @@ import (
 
 // declareUser creates an EtcdUser with the login billing, and the password in the Secret vault.
 func (f *usersFixture) declareUser(name string) *v1alpha1.EtcdUser {
+	return f.declareLogin(name, "billing")
+}
+
+func (f *usersFixture) declareLogin(name, login string) *v1alpha1.EtcdUser {
 	u := &v1alpha1.EtcdUser{Namespace: f.cluster.Namespace, Name: name, Spec: v1alpha1.EtcdUserSpec{
-		ClusterName: "demo", Credentials: v1alpha1.CredentialsPassword, Username: "billing", PasswordFrom: &v1alpha1.PasswordSource{SecretName: "vault"},
+		ClusterName: "demo", Credentials: v1alpha1.CredentialsPassword, Username: login, PasswordFrom: &v1alpha1.PasswordSource{SecretName: "vault"},
 		Permissions: []v1alpha1.Permission{{Prefix: "/a/", Access: v1alpha1.AccessReadWrite}},
 	}}
 	create(f.t, u)
@@ -81,7 +85,7 @@ func TestDeclaredPassword(t *testing.T) {
 	remove(t, f.secret("vault"))
 	f.restartUserController()
 	f.poll()
-	f.wantUser("app", reason.PasswordUnavailable)
+	f.wantUser("app", reason.PasswordUnavailable, "The earlier password stays valid")
 	f.wantPassword("first")
 	f.createVault("second", "app")
 	f.poll()
@@ -109,6 +113,27 @@ func TestDeclaredPassword(t *testing.T) {
 	f.syncUsers()
 	if f.wantPassword(""); slices.Contains(f.listRoles(), "quorate-user:billing") {
 		t.Error("the role of a deleted user is left")
+	}
+}
+
+// TestGeneratedPasswordIsReplaced verifies that a user keeps its generated password until the declared one arrives.
+func TestGeneratedPasswordIsReplaced(t *testing.T) {
+	f := newUsersFixture(t)
+	f.setAuth(v1alpha1.AuthEnabled)
+	u := f.addUser("app", v1alpha1.CredentialsPassword)
+	f.syncUsers()
+
+	f.updateUser(u, func() { u.Spec.PasswordFrom = &v1alpha1.PasswordSource{SecretName: "vault"} })
+	f.syncUsers()
+	f.wantUser("app", reason.PasswordUnavailable)
+	generated := f.secret(u.SecretName())
+	f.wantAccess(generated, "a")
+
+	f.createVault("first", "app")
+	f.poll()
+	f.must(f.root.Authenticate(t.Context(), u.Username(), "first"))
+	if left := f.secret(u.SecretName()).Data["password"]; left != nil {
+		t.Error("the Secret still has a password")
 	}
 }
 
@@ -157,7 +182,8 @@ func TestUsernameTaken(t *testing.T) {
 	f.wantAccess(login, "a")
 
 	rename := cure.Follow(t, advice.ChooseUsername).Reached(f.readUserMessage("rival"))
-	f.updateUser(rival, func() { rival.Spec.Username = "rival" })
+	remove(t, rival)
+	f.declareLogin("rival", "rival")
 	f.syncUsers()
 	share := cure.Follow(t, advice.SharePassword).Reached(f.readUserMessage("rival"))
 	vault := f.secret("vault")

@@ -82,7 +82,7 @@ func TestSpaceCondition(t *testing.T) {
 	f.setAuth(v1alpha1.AuthEnabled)
 	u, unlimited := f.addUser("orders", v1alpha1.CredentialsCertificate), f.addUser("unlimited", v1alpha1.CredentialsCertificate)
 	f.updateUser(u, func() {
-		u.Spec.Limits = v1alpha1.UserLimits{Space: new(resource.MustParse("1000Ki")), RequestsPerSecond: new(int32(5))}
+		u.Spec.Limits = v1alpha1.UserLimits{Space: new(resource.MustParse("1000Mi")), RequestsPerSecond: new(int32(5))}
 	})
 	readStatus := func() v1alpha1.EtcdUserStatus {
 		f.syncUsers()
@@ -95,18 +95,18 @@ func TestSpaceCondition(t *testing.T) {
 	f.wantUser(u.Name, reason.LimitsNotEnforced, "need an update: demo-0", "restart demo")
 	f.wantUser(unlimited.Name, reason.UserReady)
 	f.wantAccess(f.secret(u.SecretName()), "a")
-	if got := f.readLimits(u); got != (etcd.UserLimits{RequestsPerSecond: 5, SpaceBytes: 1000 << 10}) {
+	if got := f.readLimits(u); got != (etcd.UserLimits{RequestsPerSecond: 5, SpaceBytes: 1000 << 20}) {
 		t.Errorf("etcd has the limits %+v", got)
 	}
 
 	f.agents[0].UserSpace.Store(&memberapi.UserSpace{})
 	wantCondition(t, readStatus().Conditions, v1alpha1.ConditionSpaceLow, metav1.ConditionUnknown, string(reason.MeasuringSpace))
 	for _, step := range []struct {
-		usedKiB int64
+		usedMiB int64
 		isLow   metav1.ConditionStatus
 		want    reason.Reason
 	}{{799, "False", reason.WithinSpaceLimit}, {800, "True", reason.NearSpaceLimit}, {1000, "True", reason.SpaceLimitReached}} {
-		f.agents[0].UserSpace.Store(&memberapi.UserSpace{UsedBytes: map[string]int64{u.Username(): step.usedKiB << 10}})
+		f.agents[0].UserSpace.Store(&memberapi.UserSpace{UsedBytes: map[string]int64{u.Username(): step.usedMiB << 20}})
 		wantCondition(t, readStatus().Conditions, v1alpha1.ConditionSpaceLow, step.isLow, string(step.want))
 		f.wantUser(u.Name, reason.UserReady)
 	}

@@ -120,7 +120,7 @@ func TestUnmanagedOnlyRevokes(t *testing.T) {
 	updateStatus(t, c)
 	f.must(f.root.UserAdd(ctx, deleted.Username(), "password"))
 	f.must(f.root.UserAdd(ctx, "imported", "password"))
-	for _, letter := range []string{"x", "y", "z"} {
+	for _, letter := range []string{"x", "y", "z", "w"} {
 		f.must(f.root.RoleAdd(ctx, strings.Repeat(letter, 25<<10)))
 	}
 	if f.syncUsers() == 0 {

@@ -58,6 +58,7 @@ type EtcdUserList struct {
 // +kubebuilder:validation:XValidation:rule=`has(self.permissions) != (has(self.admin) && self.admin)`,message="specify exactly one of spec.permissions and spec.admin: true"
 // +kubebuilder:validation:XValidation:rule=`!has(self.username) && !has(self.passwordFrom) || self.credentials == 'Password'`,message="spec.username and spec.passwordFrom need spec.credentials: Password"
 // +kubebuilder:validation:XValidation:rule=`!has(self.username) || self.username != self.clusterName + '-client'`,fieldPath=".username",message="spec.username cannot be CLUSTER-client, which is the user of the shared client certificate; choose another name"
+// +kubebuilder:validation:XValidation:rule=`has(self.username) == has(oldSelf.username) && (!has(self.username) || self.username == oldSelf.username)`,fieldPath=".username",message="spec.username is immutable, because a change would lock out the running applications; create another EtcdUser"
 type EtcdUserSpec struct {
 	// Name of the EtcdCluster in the same namespace. No default. Immutable.
 	// +kubebuilder:validation:XValidation:rule=`self == oldSelf`,message="spec.clusterName is immutable; create another EtcdUser for the other cluster"
@@ -77,6 +78,7 @@ type EtcdUserSpec struct {
 	// The name with which the application logs in. It stays the same if the EtcdUser is created
 	// again. It needs `credentials: Password`, and cannot be root, CLUSTER-client or a user that
 	// Quorate did not create. At most 50 letters, digits and . _ @ -. Default: quorate-NAME-UID.
+	// Immutable.
 	// +kubebuilder:validation:Pattern=`^[A-Za-z0-9_][-A-Za-z0-9_.@]*$`
 	// +kubebuilder:validation:MaxLength=50
 	// +kubebuilder:validation:XValidation:rule=`self != 'root' && !self.startsWith('quorate-')`,message="spec.username cannot be root or begin with quorate-, because Quorate uses these names; for all permissions, set spec.admin: true"
@@ -166,8 +168,8 @@ type UserLimits struct {
 	WrittenBytesPerSecond *resource.Quantity `json:"writtenBytesPerSecond,omitempty"`
 
 	// Bytes of keys and values per second that each member sends to the user, such as 10Mi; between
-	// 1Ki and 1Gi. A single larger response is sent, and counts against the following seconds. The
-	// events of a watch wait instead of failing. Default: no limit.
+	// 1Ki and 1Gi. Lists, single keys and watches each have this allowance. A single larger response
+	// is sent, and counts against the following seconds. Watches wait instead of failing. Default: no limit.
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:Pattern=`^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$`
 	// +kubebuilder:validation:MaxLength=20
@@ -177,13 +179,13 @@ type UserLimits struct {
 	ReadBytesPerSecond *resource.Quantity `json:"readBytesPerSecond,omitempty"`
 
 	// Size of the live keys and values below the prefixes that the user may write, such as 100Mi;
-	// between 1Ki and 128Gi. It applies to the whole cluster, and history does not count. Above it,
+	// between 1Mi and 128Gi. It applies to the whole cluster, and history does not count. Above it,
 	// the user's writes fail if they would add to that size. Default: no limit.
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:Pattern=`^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$`
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule=`string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')`,message="spec.limits.space must be a whole number of bytes, with or without a suffix, such as 1Mi"
-	// +kubebuilder:validation:XValidation:rule=`bytesBetween('1Ki', '128Gi')`,message="spec.limits.space must be between 1Ki and 128Gi; omit it for no limit"
+	// +kubebuilder:validation:XValidation:rule=`bytesBetween('1Mi', '128Gi')`,message="spec.limits.space must be between 1Mi and 128Gi; omit it for no limit"
 	// +optional
 	Space *resource.Quantity `json:"space,omitempty"`
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/client/v3/concurrency"
@@ -152,39 +151,4 @@ func TestWritesAboveSpaceLimit(t *testing.T) {
 
 	remove()
 	must(t, m.do(m.blue, putNew)())
-}
-
-// TestReadLimit verifies that a user in debt can still write and renew, that its watches lose nothing, and that others do not notice.
-func TestReadLimit(t *testing.T) {
-	t.Parallel()
-	m := newSharedMember(t)
-	for i := range 20 {
-		putKey(t, m.root, fmt.Sprint("/blue/", i), tenKiB)
-	}
-	session, err := concurrency.NewSession(m.blue)
-	must(t, err)
-	watch := m.blue.Watch(m.ctx, "/blue/watched", clientv3.WithCreatedNotify())
-	<-watch
-	remove := m.limitUsers(etcd.UserLimits{ReadBytesPerSecond: 1000}, "blue", "root")
-
-	list := clientv3.OpGet("/blue/", clientv3.WithPrefix())
-	must(t, m.do(m.blue, list)()) // It takes more than three minutes to pay for it.
-	for _, read := range []clientv3.Op{list, clientv3.OpGet("/blue/0"), txnOf(clientv3.OpPut("/blue/k", ""), list)} {
-		m.requireRefused("exceeds its limit readBytesPerSecond=1000", m.do(m.blue, read))
-	}
-	must(t, concurrency.NewMutex(session, "/blue/lock").TryLock(m.ctx))
-	m.succeed(m.blue.KeepAliveOnce(m.ctx, session.Lease()))
-	must(t, repeatOp(t, m.root, list, 3, 1))
-	must(t, m.do(m.green, clientv3.OpGet("/green/", clientv3.WithPrefix()))())
-
-	putKey(t, m.blue, "/blue/watched", "delayed")
-	select {
-	case early := <-watch:
-		t.Fatalf("a user in debt got %+v", early)
-	case <-time.After(200 * time.Millisecond):
-	}
-	remove()
-	if got := <-watch; len(got.Events) != 1 {
-		t.Errorf("after the end of the limit, the watch got %+v", got)
-	}
 }

@@ -105,8 +105,8 @@ spec:
                     - type: string
                     description: |-
                       Bytes of keys and values per second that each member sends to the user, such as 10Mi; between
-                      1Ki and 1Gi. A single larger response is sent, and counts against the following seconds. The
-                      events of a watch wait instead of failing. Default: no limit.
+                      1Ki and 1Gi. Lists, single keys and watches each have this allowance. A single larger response
+                      is sent, and counts against the following seconds. Watches wait instead of failing. Default: no limit.
                     maxLength: 20
                     maximum: 9007199254740991
                     minimum: 0
@@ -138,7 +138,7 @@ spec:
                     - type: string
                     description: |-
                       Size of the live keys and values below the prefixes that the user may write, such as 100Mi;
-                      between 1Ki and 128Gi. It applies to the whole cluster, and history does not count. Above it,
+                      between 1Mi and 128Gi. It applies to the whole cluster, and history does not count. Above it,
                       the user's writes fail if they would add to that size. Default: no limit.
                     maxLength: 20
                     maximum: 9007199254740991
@@ -149,10 +149,10 @@ spec:
                     - message: spec.limits.space must be a whole number of bytes,
                         with or without a suffix, such as 1Mi
                       rule: string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')
-                    - message: spec.limits.space must be between 1Ki and 128Gi; omit
+                    - message: spec.limits.space must be between 1Mi and 128Gi; omit
                         it for no limit
                       rule: string(self).matches('[eE]') || !isQuantity(string(self))
-                        || [quantity(string(self))].all(q, q.compareTo(quantity('1Ki'))
+                        || [quantity(string(self))].all(q, q.compareTo(quantity('1Mi'))
                         >= 0 && q.compareTo(quantity('128Gi')) <= 0)
                   writtenBytesPerSecond:
                     anyOf:
@@ -339,6 +339,7 @@ spec:
                   The name with which the application logs in. It stays the same if the EtcdUser is created
                   again. It needs `credentials: Password`, and cannot be root, CLUSTER-client or a user that
                   Quorate did not create. At most 50 letters, digits and . _ @ -. Default: quorate-NAME-UID.
+                  Immutable.
                 maxLength: 50
                 pattern: ^[A-Za-z0-9_][-A-Za-z0-9_.@]*$
                 type: string
@@ -378,6 +379,11 @@ spec:
               message: spec.username cannot be CLUSTER-client, which is the user of
                 the shared client certificate; choose another name
               rule: '!has(self.username) || self.username != self.clusterName + ''-client'''
+            - fieldPath: .username
+              message: spec.username is immutable, because a change would lock out
+                the running applications; create another EtcdUser
+              rule: has(self.username) == has(oldSelf.username) && (!has(self.username)
+                || self.username == oldSelf.username)
           status:
             default: {}
             description: Whether the user is ready, and where its credentials are.

@@ -35,13 +35,14 @@ func DecodePassword(saved []byte) []byte {
 func readDeclaredPassword(ctx context.Context, reader client.Reader, namespace, user, source string) (string, error) {
 	name, key, _ := strings.Cut(source, "/")
 	secret := &corev1.Secret{}
-	if err := reader.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret); err != nil {
+	if err := reader.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret); client.IgnoreNotFound(err) != nil {
 		return "", fmt.Errorf("read the Secret %s, which has the password of the EtcdUser %s: %w", name, user, err)
 	}
 
 	password := DecodePassword(secret.Data[key])
 	if !slices.Contains(ListPasswordUsers(secret), user) || len(password) == 0 {
-		return "", fmt.Errorf("the Secret %s has no password for the EtcdUser %s. See why: kubectl -n %s describe etcduser %[2]s", name, user, namespace)
+		return "", fmt.Errorf("the password of the EtcdUser %s is not available from the Secret %s. See why: kubectl -n %s describe etcduser %[1]s",
+			user, name, namespace)
 	}
 	return string(password), nil
 }

@@ -26,7 +26,7 @@ var (
 		"or add them to spec.auth.userSecrets.allowedMetadataKeys of the EtcdCluster", patchCluster(`spec.auth.userSecrets.allowedMetadataKeys=[{keys...}]`))
 	CorrectPassword    = define("CorrectPassword", "Write another password into Secret {secret}, or remove its key password to get a random one")
 	ResumeUser         = define("ResumeUser", "To resume the user, set {fields}", patch(thisUser, `spec.suspend=false`))
-	ChooseUsername     = define("ChooseUsername", "Set spec.username to another name")
+	ChooseUsername     = define("ChooseUsername", "Create the EtcdUser again with another spec.username. That field is immutable")
 	ReplaceForeignUser = define("ReplaceForeignUser", "To let Quorate create this user, delete the existing one. Its clients then need the new password",
 		plugin("etcdctl {cluster} -- user delete {username}"), deletes("that user, but no key"))
 	ProvidePassword = define("ProvidePassword", "Write a password of at most 72 bytes of text into the key {key} of Secret {secret}")

@@ -45,23 +45,19 @@ func (f *Filter) limitWriteRate(r *request) error {
 // both the burst and the pause that follows it.
 const maxLimitedLists = 2
 
-// limitReadRate lets a read wait until the user's earlier responses are within its limit. Writes pass unless they list keys, so that a
-// user in debt can still take and renew its locks. The messages of a stream wait in paceSent.
+// limitReadRate lets a read wait until the user's earlier responses of its kind are within its limit. Writes pass unless they list
+// keys. The messages of a stream wait in paceSent.
 func (f *Filter) limitReadRate(r *request) error {
 	if r.readRate() == 0 || !returnsKeys(r.method) || r.opensStream {
 		return nil
 	}
 
-	listsKeys := false
-	etcdrpc.Walk(r.message, func(part any) {
-		read, isRead := part.(*pb.RangeRequest)
-		listsKeys = listsKeys || isRead && membudget.IsList(read) && read.Limit != 1
-	})
+	listsKeys := r.listsKeys()
 	if !listsKeys && r.proposal.bytes > 0 {
 		return nil
 	}
 
-	awaitEarlierReads := func() error { return awaitRate(r, &r.load.readRate, r.readRate(), 0, "readBytesPerSecond") }
+	awaitEarlierReads := func() error { return awaitRate(r, r.readBucket(), r.readRate(), 0, "readBytesPerSecond") }
 	if err := awaitEarlierReads(); err != nil || !listsKeys || r.method == etcdrpc.RangeStreamMethod {
 		return err
 	}
@@ -69,6 +65,28 @@ func (f *Filter) limitReadRate(r *request) error {
 		return err
 	}
 	return awaitEarlierReads()
+}
+
+// listsKeys reports whether a request can return several keys of a range.
+func (r *request) listsKeys() bool {
+	lists := r.method == etcdrpc.RangeStreamMethod
+	etcdrpc.Walk(r.message, func(part any) {
+		read, isRead := part.(*pb.RangeRequest)
+		lists = lists || isRead && membudget.IsList(read) && read.Limit != 1
+	})
+	return lists
+}
+
+// readBucket returns the allowance that the responses to a request count against.
+func (r *request) readBucket() *pace.Bucket {
+	switch {
+	case r.listsKeys():
+		return &r.load.listRate
+	case r.opensStream:
+		return &r.load.watchRate
+	default:
+		return &r.load.getRate
+	}
 }
 
 // readRate returns the caller's limit on its reads, or 0.
@@ -84,7 +102,7 @@ func readRateOf(c *authn.Caller) int64 {
 // chargeRead counts the response to a unary call against the later reads of its user.
 func (r *request) chargeRead() {
 	if rate := r.readRate(); rate > 0 {
-		r.load.readRate.Reserve(rate, int64(r.cost.ReadBytes), math.MaxInt64)
+		r.readBucket().Reserve(rate, int64(r.cost.ReadBytes), math.MaxInt64)
 	}
 }
 
@@ -100,7 +118,7 @@ func (s *stream) paceSent(bytes int64) error {
 		return nil
 	}
 
-	wait, _ := s.opening.load.readRate.Reserve(rate, bytes, math.MaxInt64)
+	wait, _ := s.opening.readBucket().Reserve(rate, bytes, math.MaxInt64)
 	for ; wait > 0 && currentRate() == rate; wait -= maxRateWait {
 		if err := pace.Sleep(s.Context(), min(wait, maxRateWait)); err != nil {
 			return err

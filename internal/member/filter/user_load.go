@@ -29,7 +29,9 @@ type userLoad struct {
 	requests, writtenBytes, readBytes, seconds, leases prometheus.Counter
 	watches                                            prometheus.Gauge
 
-	requestRate, writeRate, readRate pace.Bucket
+	requestRate, writeRate pace.Bucket
+	// Each kind of read has its own allowance. Otherwise one large list would stop the user's locks, which need both others.
+	listRate, getRate, watchRate pace.Bucket
 	// limitedLists admits the lists of a user with a limit on its reads. See maxLimitedLists.
 	limitedLists *semaphore.Weighted
 

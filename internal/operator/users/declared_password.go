@@ -47,7 +47,8 @@ func judgePassword(u *v1alpha1.EtcdUser, secret *corev1.Secret) declaredPassword
 	name, key := u.Spec.PasswordFrom.SecretName, u.Spec.PasswordFrom.Key
 	provide := advice.ProvidePassword.With("secret", name, "key", key)
 	if secret == nil { // A secret manager may be about to create it.
-		return declaredPassword{problem: waiting(reason.PasswordUnavailable, "Waiting for Secret %q with the password.", name).advise(provide)}
+		return declaredPassword{problem: waiting(reason.PasswordUnavailable, "Waiting for Secret %q with the password, and with the annotation %s: %s.",
+			name, v1alpha1.AnnotationPasswordFor, u.Name).advise(provide)}
 	}
 	if allowed := access.ListPasswordUsers(secret); !slices.Contains(allowed, u.Name) {
 		allow := advice.AllowPassword.With("secret", name, "user", u.Name)

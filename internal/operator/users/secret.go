@@ -1,6 +1,7 @@
 package users
 
 import (
+	"cmp"
 	"maps"
 	"time"
 	"unicode/utf8"
@@ -80,11 +81,11 @@ func describeTakenSecret(u *v1alpha1.EtcdUser) Outcome {
 	return taken.advise(advice.RenameUser, advice.FreeName.With("kind", "Secret", "name", u.SecretName()))
 }
 
-// planPassword gives the Secret of a user with a password either that password or the name of its source. It returns any problem.
+// planPassword gives the Secret of a user with a password either that password or the name of its source. It returns any problem. A
+// generated password stays until the declared one can replace it, because it may be the only copy.
 func planPassword(u *v1alpha1.EtcdUser, secret *corev1.Secret, randomPassword string) Outcome {
 	if source := u.Spec.PasswordFrom; source != nil {
 		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, access.AnnotationPasswordFrom, access.FormatPasswordSource(*source))
-		delete(secret.Data, v1alpha1.SecretKeyPassword)
 		return Outcome{}
 	}
 
@@ -125,9 +126,6 @@ func credentialsIn(u *v1alpha1.EtcdUser, secret *corev1.Secret, declared string)
 		return credentials{}
 	}
 
-	password := declared
-	if u.Spec.PasswordFrom == nil {
-		password = passwordOf(u, secret)
-	}
+	password := cmp.Or(declared, passwordOf(u, secret))
 	return credentials{issued: true, password: password, lacksPassword: u.Spec.Credentials == v1alpha1.CredentialsPassword && password == ""}
 }

@@ -71,6 +71,8 @@ type userMemory struct {
 	round   int
 	// isForeign is true if etcd then had a user of this name that Quorate did not create.
 	isForeign bool
+	// hasAccount is true if etcd then had the user that Quorate has created.
+	hasAccount bool
 }
 
 type userInput struct {
@@ -290,6 +292,10 @@ func (p *pass) reportUser(u trackedUser, limits enforcement) {
 		p.result.Users[u.Name] = describeForeignUser(u.EtcdUser)
 	case u.Spec.Suspend:
 		p.result.Users[u.Name] = describeSuspendedUser(u.EtcdUser)
+	case u.secret.problem.Reason == reason.PasswordUnavailable && u.hasAccount:
+		problem := u.secret.problem
+		problem.Message = problem.Message.Note("The earlier password stays valid")
+		p.result.Users[u.Name] = problem
 	case u.secret.problem.Reason != "":
 		p.result.Users[u.Name] = u.secret.problem
 	case isUnenforced:

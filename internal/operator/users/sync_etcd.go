@@ -289,7 +289,7 @@ func (p *pass) syncAccount(ctx context.Context, u *v1alpha1.EtcdUser, m *userMem
 	if err := p.deleteUnusedLimitsRoles(ctx); err != nil {
 		return err
 	}
-	m.applied, m.round = input, p.memory.round
+	m.applied, m.round, m.hasAccount = input, p.memory.round, slices.Contains(p.store.users, name)
 	return nil
 }
 

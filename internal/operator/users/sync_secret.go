@@ -78,12 +78,12 @@ func (p *pass) syncSecret(ctx context.Context, u *v1alpha1.EtcdUser, m *secretMe
 	} else if err != nil {
 		return fmt.Errorf("read Secret %q: %w", u.SecretName(), err)
 	}
-	live, problem, err := p.applySecret(ctx, u, live)
+	live, problem, err := p.applySecret(ctx, u, live, declared)
 	if err != nil && !apierrors.IsConflict(err) {
 		problem = describeRejectedSecret(u, err)
 		// A rejected label or annotation must stop neither the renewal nor the CA rotation of the whole cluster.
 		if fallback := withoutNewMetadata(u, live); !equality.Semantic.DeepEqual(fallback.Spec, u.Spec) {
-			live, _, err = p.applySecret(ctx, fallback, live)
+			live, _, err = p.applySecret(ctx, fallback, live, declared)
 		}
 	}
 	if apierrors.IsConflict(err) {
@@ -125,8 +125,11 @@ func describeRejectedSecret(u *v1alpha1.EtcdUser, err error) Outcome {
 }
 
 // applySecret writes the result of planSecret if it differs from live. It returns the written Secret, or else live.
-func (p *pass) applySecret(ctx context.Context, u *v1alpha1.EtcdUser, live *corev1.Secret) (*corev1.Secret, Outcome, error) {
+func (p *pass) applySecret(ctx context.Context, u *v1alpha1.EtcdUser, live *corev1.Secret, declared declaredPassword) (*corev1.Secret, Outcome, error) {
 	want, problem := planSecret(p.cluster, u, live, pki.UserCA(p.secrets), rand.Text(), p.Observer.Now())
+	if want != nil && declared.password != "" {
+		delete(want.Data, v1alpha1.SecretKeyPassword)
+	}
 	if want == nil || equality.Semantic.DeepEqual(want, live) {
 		return live, problem, nil
 	}

@@ -26,6 +26,16 @@ func TestPluginUsage(t *testing.T) {
 	assertContains(t, c.newUserFor("wake").run(1, "", "usage", "demo"), "forbidden", "You do not have this permission")
 }
 
+// TestPluginTop verifies that top reaches the members with its documented permissions. Plain etcd answers as an earlier agent does.
+func TestPluginTop(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1)
+	c.startEtcd()
+	user := c.newUserFor("top")
+	assertContains(t, user.run(1, "", "top"), "These members need an update", "restart demo")
+	assertContains(t, user.run(2, "", "top", "--sort", "size"), "--sort must be one of: time, requests")
+}
+
 // TestPluginRevert verifies that history and revert work with their documented permissions.
 func TestPluginRevert(t *testing.T) {
 	t.Parallel()

@@ -18,11 +18,11 @@ type UserLimitsApplyConfiguration struct {
 	// larger write passes, and counts against the following seconds. Default: no limit.
 	WrittenBytesPerSecond *resource.Quantity `json:"writtenBytesPerSecond,omitempty"`
 	// Bytes of keys and values per second that each member sends to the user, such as 10Mi; between
-	// 1Ki and 1Gi. A single larger response is sent, and counts against the following seconds. The
-	// events of a watch wait instead of failing. Default: no limit.
+	// 1Ki and 1Gi. Lists, single keys and watches each have this allowance. A single larger response
+	// is sent, and counts against the following seconds. Watches wait instead of failing. Default: no limit.
 	ReadBytesPerSecond *resource.Quantity `json:"readBytesPerSecond,omitempty"`
 	// Size of the live keys and values below the prefixes that the user may write, such as 100Mi;
-	// between 1Ki and 128Gi. It applies to the whole cluster, and history does not count. Above it,
+	// between 1Mi and 128Gi. It applies to the whole cluster, and history does not count. Above it,
 	// the user's writes fail if they would add to that size. Default: no limit.
 	Space *resource.Quantity `json:"space,omitempty"`
 }

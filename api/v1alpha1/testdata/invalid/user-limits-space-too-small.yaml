@@ -1,4 +1,4 @@
-# want: spec.limits.space must be between 1Ki and 128Gi
+# want: spec.limits.space must be between 1Mi and 128Gi
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdUser
 metadata:

@@ -83,13 +83,14 @@ func (l layout) buildTables(r report) []table {
 }
 
 func describeClient(c clientRow) string {
+	user := " (" + strings.Trim(c.User, "()") + ")" // The names for callers without a user have parentheses of their own.
 	switch {
 	case c.Pod != "":
-		return c.Pod + " (" + c.User + ")"
+		return c.Pod + user
 	case c.Address.IsValid():
-		return c.Address.String() + " (" + c.User + ")"
+		return c.Address.String() + user
 	default:
-		return "other clients (" + c.User + ")"
+		return "other clients" + user
 	}
 }
 
