@@ -21,7 +21,7 @@ import (
 // TestSuspendedUser verifies that a suspension ends the requests, watches and leases of a user, and that its clients work again
 // afterwards without a restart. One of the users has declared credentials.
 func TestSuspendedUser(t *testing.T) {
-	tier.Declare(t, 20*tier.Seconds)
+	tier.Declare(t, 30*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createCluster("demo", 3, withAuth(v1alpha1.AuthEnabled))
 	declared := c.newEtcdUser("declared", v1alpha1.CredentialsPassword, "/declared/")
@@ -71,7 +71,7 @@ func (c *cluster) suspendUser(name string, suspend bool) {
 
 // TestUserFillsItsSpace verifies that a writer in a loop is stopped by its own limit, and that its EtcdUser and top say so.
 func TestUserFillsItsSpace(t *testing.T) {
-	tier.Declare(t, 20*tier.Seconds)
+	tier.Declare(t, 16*tier.Seconds)
 	t.Parallel()
 	c := newNamespace(t).createCluster("demo", 3, withAuth(v1alpha1.AuthEnabled))
 	limited := c.newEtcdUser("search", v1alpha1.CredentialsCertificate, "/search/")
