@@ -20,6 +20,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/test/tier"
 )
 
@@ -50,7 +51,7 @@ func TestUserGate(t *testing.T) {
 			t.Parallel()
 			c := newNamespace(t).createReadyCluster("demo", tc.replicas, withAuth(v1alpha1.AuthEnabled))
 			c.create(c.newEtcdUser("app", v1alpha1.CredentialsCertificate, "/a/"))
-			app, admin, roles := c.waitForUser("app"), c.client(), make([]string, 70)
+			app, admin, roles := c.waitForUser("app"), c.client(), make([]string, bounds.MaxAuthResponseBytes/1000+1)
 			for i := range roles {
 				roles[i] = fmt.Sprintf("%01000d", i)
 				must(t, errorOf(admin.RoleAdd(callContext(t), roles[i])))
