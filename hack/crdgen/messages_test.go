@@ -22,6 +22,7 @@ var barePatterns = map[string]string{
 	`^[A-Za-z]([-A-Za-z0-9]*[A-Za-z0-9])?$`:         "kind of an issuer",
 	`^[-._a-zA-Z][-._a-zA-Z0-9]*$`:                  "name of an environment variable",
 	`^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$`: "value of a label",
+	`^[-._a-zA-Z0-9]+$`:                             "key of a Secret",
 	`^[A-Za-z0-9-]+$`:                               "region",
 	`^[^\r\n]*$`:                                    "setting of etcd",
 	`^[A-Za-z0-9][A-Za-z0-9._-]*$`:                  "name of a backup, as Quorate prints it",

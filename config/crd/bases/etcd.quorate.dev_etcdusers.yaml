@@ -338,12 +338,14 @@ spec:
                 description: |-
                   The name with which the application logs in. It stays the same if the EtcdUser is created
                   again. It needs `credentials: Password`, and cannot be root, CLUSTER-client or a user that
-                  Quorate did not create. At most 50 letters, digits and . _ @ -. Default: quorate-NAME-UID.
-                  Immutable.
+                  Quorate did not create. At most 50 letters, digits and . _ @ -. Default: quorate-NAME-UID. Immutable.
                 maxLength: 50
                 pattern: ^[A-Za-z0-9_][-A-Za-z0-9_.@]*$
                 type: string
                 x-kubernetes-validations:
+                - message: spec.username must consist of letters, digits and . _ @
+                    -, such as billing
+                  rule: self.matches('^[A-Za-z0-9_][-A-Za-z0-9_.@]*$')
                 - message: 'spec.username cannot be root or begin with quorate-, because
                     Quorate uses these names; for all permissions, set spec.admin:
                     true'

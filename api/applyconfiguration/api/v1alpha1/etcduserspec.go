@@ -19,8 +19,7 @@ type EtcdUserSpecApplyConfiguration struct {
 	Credentials *apiv1alpha1.Credentials `json:"credentials,omitempty"`
 	// The name with which the application logs in. It stays the same if the EtcdUser is created
 	// again. It needs `credentials: Password`, and cannot be root, CLUSTER-client or a user that
-	// Quorate did not create. At most 50 letters, digits and . _ @ -. Default: quorate-NAME-UID.
-	// Immutable.
+	// Quorate did not create. At most 50 letters, digits and . _ @ -. Default: quorate-NAME-UID. Immutable.
 	Username *string `json:"username,omitempty"`
 	// A Secret of your own with the password, for example from a secret manager. The password is not
 	// copied into the user's Secret. It needs `credentials: Password`. Default: a random password.
