@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/load"
+	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/filter"
 )
 
@@ -67,7 +68,11 @@ func TestLoadReportIsPrivate(t *testing.T) {
 // TestCostOfUser verifies that the metrics and the log name the user of an expensive read.
 func TestCostOfUser(t *testing.T) {
 	t.Parallel()
-	m := newSharedMemberOver(t, false, withSettings("warning-apply-duration=0.001ms"))
+	everythingIsSlow := "warning-apply-duration=0.001ms"
+	if etcdline.BinaryVersion().Minor == 5 {
+		everythingIsSlow = "experimental-" + everythingIsSlow
+	}
+	m := newSharedMemberOver(t, false, withSettings(everythingIsSlow))
 	c := m.addUser("costly")
 	putKey(t, m.root, "/costly/1", tenKiB)
 	m.succeed(c.Get(m.ctx, "/costly/", clientv3.WithPrefix()))
